@@ -220,9 +220,9 @@ function isAskedAlike(left: Task, right: Task): boolean {
   return JSON.stringify(left.spec) === JSON.stringify(right.spec);
 }
 
-/** The leader ends a task whose volume is not the chosen copy. */
+/** The leader ends a task whose volume or directory is not the chosen copy. */
 function hasFollowedData(task: Task): boolean {
-  return lastWords(task).startsWith("the current copy of volume");
+  return lastWords(task).startsWith("the current copy of ");
 }
 
 function endedMs({ status }: Task): number {
@@ -293,7 +293,8 @@ export function adviseAfter(task: Task): string {
   const setting = suggestSetting(task);
   if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];
-  if (hasFollowedData(task)) return "nothing; its replacement goes to that node";
+  if (hasFollowedData(task))
+    return `wait for its replacement, which needs that node; if it does not start, run 'swarmctl task why ${task.serviceAnnotations.name}'`;
   // A task that never ran has no logs.
   const usual =
     status.state === "REJECTED" || status.message === startingMessage

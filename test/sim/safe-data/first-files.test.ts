@@ -1,0 +1,28 @@
+// New constraints take a replica from an empty mount, to which it then writes as it stops.
+import { expect, test } from "vitest";
+import { Scenario } from "./scenario.ts";
+
+test.each([
+  ["own", "shop_own", ""],
+  ["/srv/files", "/srv/files", " --no-copy"],
+])("the advice leads a replica to its first files in %s", async (word, source, flag) => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  for (const step of ["safe", "flush", `flags accept solo /c=${word} host=h1`, "wait 6"])
+    await scenario.do(step);
+  const swap = "--constraint-rm node.hostname==h1 --constraint-add node.hostname==h2";
+  expect((await world.run({ line: `service update solo ${swap}` })).exitCode).toBe(7);
+  const why = async () => (await world.run({ line: "task why solo" })).stdout;
+  expect(await why()).toContain("if it does not start, run 'swarmctl task why solo'");
+  await world.wait(20_000);
+  expect(await why()).toContain(`'swarmctl service move solo.1 NODE${flag}'`);
+  expect(await why()).not.toContain("fix the service's settings");
+  const [from, to] = world.hosts.map(({ node }) => node);
+  const files = from.read(source) ?? {};
+  expect(files).not.toEqual({});
+  if (flag !== "") to.write(source, files);
+  expect((await world.run({ line: `service move solo.1 h2${flag}` })).exitCode).toBe(0);
+  await world.wait(20_000);
+  expect((await world.run({ line: "service ls" })).stdout).toContain("1/1");
+  expect(to.read(source)).toEqual(files);
+});
