@@ -50,17 +50,21 @@ test.each([...lasting, ...ofHost])("a replica stays with its data in %s", async 
   expect(hosts.runningOn).toEqual(["node-3"]);
 });
 
-test.each(ofHost)("a global service keeps its nodes with data in %s", async (source) => {
-  const hosts = await start();
-  const everywhere = compose(source, global);
-  await hosts.ctl("stack deploy", everywhere);
-  await write(hosts);
-  const away = compose(source, { ...global, ...where("node.hostname!=node-3") });
-  expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
-  await remove(hosts);
-  expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
-  await hosts.ctl("stack deploy", everywhere);
-});
+test.each([...ofHost, ...ofSlot])(
+  "a global service keeps its nodes with data in %s",
+  async (source) => {
+    const hosts = await start();
+    const everywhere = compose(source, global);
+    const deploy = ofSlot.includes(source) ? `${risk} stack deploy` : "stack deploy";
+    await hosts.ctl(deploy, everywhere);
+    await write(hosts);
+    const away = compose(source, { ...global, ...where("node.hostname!=node-3") });
+    expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+    await remove(hosts);
+    expect(await hosts.ctl("stack deploy -d", away, server, 1)).toContain(risk);
+    await hosts.ctl(deploy, everywhere);
+  },
+);
 
 const ids = inBoth(["{{.Task.ID}}", "{{.Task.Name}}", "{{.Service.ID}}", "{{.Node.ID}}"]);
 
