@@ -393,6 +393,11 @@ test.each([
     "safe; flush; file accept db /c=own host=h2; wait 4; file accept db /a=part host=h3; wait 9",
     { started: 1 },
   ],
+  [
+    "a hook needs consent while any version with new data is unproven",
+    "safe; file accept web /a=own replicas=0; file accept web /b=anonymous replicas=1; file script web hook=fail image=store; crash web; wait 6",
+    { refused: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -4,9 +4,9 @@
 import { protectsData } from "../local-data/protection.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { findHoldReason } from "../releases/holds.ts";
+import { hasProvedItself } from "../releases/proven.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
-import { isUpdateUnderWay } from "../update-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findMissingFiles, findStrandedReaders } from "./distant-data.ts";
 import { findLostData } from "./lost-data.ts";
@@ -52,16 +52,17 @@ function findRunning(change: ProposedService, proposal: Proposal): ProposedServi
   return running && { ...change, ...running, staged: change.before?.spec };
 }
 
-/** Until a hook has succeeded, restarts use the last version whose update was complete, with its mounts. */
+/** Until a hook has succeeded, restarts use the last version that has proved itself, with its mounts. */
 function findUnproven(change: ProposedService, proposal: Proposal): readonly DataChange[] {
   const { after, before } = change;
-  if (!before?.previousSpec || !isUpdateUnderWay(before) || !hasPreDeployHook(after)) return [];
+  if (!before?.previousSpec || !hasPreDeployHook(after)) return [];
+  if (hasProvedItself(proposal.state, before, proposal.facts.nowMs ?? 0)) return [];
   if (findHoldReason(before) !== undefined || !replacesTasks(change)) return [];
   const proven = { ...after, task: before.previousSpec.task };
   return findLostData({ ...change, after: proven }, proposal).map((it) => ({
     ...it,
     reason: `if a replica restarts before the hook has succeeded, ${it.reason}`,
-    remedy: "first let the update that is under way complete",
+    remedy: "first let the present version complete its update and stay up",
   }));
 }
 

@@ -37,6 +37,7 @@ export {
   newHold,
 } from "./holds.ts";
 export { describeHookWait, findHookObstacle } from "./hook-obstacle.ts";
+export { hasProvedItself } from "./proven.ts";
 export {
   describeCurrent,
   digestRevision,

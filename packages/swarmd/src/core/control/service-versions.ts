@@ -2,25 +2,16 @@
 // spec from before the last change. After two failed updates, or a failed update followed by scaling, its rollback
 // therefore moves from one broken version to another.
 
-import type { Service, ServiceSpec, Task, Version } from "@swarmkit/proto/types";
-import {
-  defaultUpdateMonitorMs,
-  fromDuration,
-  isJob,
-  isOfThisRun,
-  isTaskDirty,
-  isUpdatePaused,
-} from "@swarmkit/spec";
+import type { Service, ServiceSpec, Version } from "@swarmkit/proto/types";
+import { isUpdatePaused } from "@swarmkit/spec";
 import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
-import { isAvailable } from "@swarmkit/spec/health";
 import { affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import type { CredentialReach } from "@swarmkit/spec/pods";
-import { isCronJob } from "@swarmkit/spec/releases";
+import { hasProvedItself } from "@swarmkit/spec/releases";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { statusTime } from "../model/task-time.ts";
 import { findRollbackSpec } from "../records/holds.ts";
 import type { ReadView } from "../store/types.ts";
 
@@ -83,37 +74,11 @@ export function rollBack(service: Service, moment: Moment, reach: CredentialReac
 }
 
 /** Returns the rollback target to record when the current spec is replaced. */
-function versionsToKeep(service: Service, moment: Moment): Versions {
+function versionsToKeep(service: Service, { view, now }: Moment): Versions {
   const { spec, specVersion, previousSpec, previousSpecVersion } = service;
-  return hasProvedItself(service, moment)
+  return hasProvedItself(view, service, now)
     ? { previousSpec: spec, previousSpecVersion: specVersion }
     : { previousSpec, previousSpecVersion };
-}
-
-/** Whether the current spec is a good rollback target. Always true if there is no previous spec. */
-function hasProvedItself(service: Service, { view, now }: Moment): boolean {
-  const { id: serviceId, spec, previousSpec, updateStatus } = service;
-  // A cron job has no tasks to judge it by, and may not have run since it was changed.
-  if (previousSpec === undefined || isCronJob(spec)) return true;
-  const state = updateStatus?.state ?? "UNKNOWN";
-  if (state !== "UNKNOWN") return state === "COMPLETED" || state === "ROLLBACK_COMPLETED";
-  // No update status means that no task needed replacing, or that none has been replaced yet.
-  if (isEqual(spec.task, previousSpec.task) && isEqual(spec.endpoint, previousSpec.endpoint)) {
-    return true;
-  }
-  return view
-    .find("task", { by: "service", serviceId })
-    .some((task) => provesSpec(task, service, { view, now }));
-}
-
-/** Whether the task has the current spec and has either run for the update's monitor period or completed a job. */
-function provesSpec(task: Task, service: Service, { view, now }: Moment): boolean {
-  const { state } = task.status;
-  if (isJob(service.spec)) return state === "COMPLETE" && isOfThisRun(task, service);
-  const monitor = service.spec.update?.monitor;
-  const monitorMs = monitor === undefined ? defaultUpdateMonitorMs : fromDuration(monitor);
-  if (!isAvailable(task.status) || now - statusTime(task) < monitorMs) return false;
-  return !isTaskDirty(service, task, view.get("node", task.nodeId));
 }
 
 /** Whether the specs differ, but in nothing that could let a failed task start. */
