@@ -398,6 +398,11 @@ test.each([
     "safe; file accept web /a=own replicas=0; file accept web /b=anonymous replicas=1; file script web hook=fail image=store; crash web; wait 6",
     { refused: 1 },
   ],
+  [
+    "a waiting task stays with its volume when a hook holds its version",
+    "flush; file accept web /c=part replicas=2; safe; file yes web hook=fail /a=own; ctl accept service promote -d --force shop_web; wait 6; file script web version=3",
+    { started: 3 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -99,7 +99,9 @@ export function locateVolume(
   if (service === undefined || owner === undefined || isGlobal(service.spec)) return undefined;
   const copies = among ?? listCopies(state, mount.name);
   if (copies.length === 0 || copies.some(({ state }) => state === "remote")) return undefined;
-  const request = { state, user, mount, service, owner };
+  // A task that was waiting when a hook began has a version that is no longer in force.
+  const itsVersion = { ...service, spec: { ...service.spec, task: user.spec } };
+  const request = { state, user, mount, service: itsVersion, owner };
   const all = withoutIdleReservations(state, findCurrent(state, copies));
   const last = findLastCopy(request, copies);
   const followed = last && followData(copies, all, last);
