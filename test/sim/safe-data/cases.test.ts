@@ -403,6 +403,11 @@ test.each([
     "flush; file accept web /c=part replicas=2; safe; file yes web hook=fail /a=own; ctl accept service promote -d --force shop_web; wait 6; file script web version=3",
     { started: 3 },
   ],
+  [
+    "a takeover is not undone unasked while its task is about to start",
+    "safe; file accept db /a=spare image=store; wait 12; after 5 new-leader; wait 6; docker db /b=own; wait 1; file script db version=3",
+    { refused: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -22,6 +22,7 @@ import { ownerIdOf } from "../releases/runs.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord } from "../swarm-state.ts";
+import { compareTaskStates } from "../task-state.ts";
 import { listAnonymous, targetOf } from "./mounted-data.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
@@ -102,7 +103,7 @@ export function passesFilesOn(mount: Mount, spec: ServiceSpec, proposal: Proposa
   return findTakeoverObstacle(proposal.state, spec, next, proposal.specs) === undefined;
 }
 
-/** A node may have started a task on the volume, or seen its first files, since its last report. */
+/** A node may have seen the volume's first files since its last report, or start a task on it before it learns of the change. */
 function mayHaveUnreportedFiles(
   mount: Mount,
   spec: ServiceSpec,
@@ -110,7 +111,8 @@ function mayHaveUnreportedFiles(
 ): boolean {
   const [service] = state.find("service", { by: "name", name: spec.annotations.name });
   const isUnheard = ({ nodeId, status }: Task): boolean =>
-    status.state === "ASSIGNED" || facts.silentNodeIds?.includes(nodeId) === true;
+    (nodeId !== "" && compareTaskStates(status.state, "RUNNING") < 0) ||
+    facts.silentNodeIds?.includes(nodeId) === true;
   return state
     .find("task", { by: "service", serviceId: service?.id ?? "" })
     .filter((it) => it.spec.container?.mounts.some(({ source }) => source === mount.source))
