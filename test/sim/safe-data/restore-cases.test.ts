@@ -258,6 +258,11 @@ test.each([
     "file accept db /a=own; file accept web /a=own replicas=2 host=h2; safe; backup db; restore script db first; writing ctl accept service move shop_db.1 h3",
     { reverted: 1 },
   ],
+  [
+    "a move brings a volume to the host on which a directory was restored",
+    "safe; file accept db /a=/mnt/share/files; backup db; flags no db /b=anonymous; wait 6; power-off h1; wait 45; restore no db last",
+    { started: 4 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

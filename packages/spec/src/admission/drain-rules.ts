@@ -109,7 +109,7 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
   const need =
     paths.length > 0 &&
     `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;
-  const left = findLeftPath(state, task, true);
+  const left = findLeftPath(state, task, { isDrain: true });
   if (left === undefined && !tracksSlots(state, spec)) return need ? { reason: need } : undefined;
   const remedy =
     left === undefined
@@ -165,7 +165,7 @@ function findUnmoved(node: Node, tasks: readonly Task[], proposal: Proposal): re
     ...replicas.flatMap((task) => {
       const spec = state.get("service", task.serviceId)?.spec;
       const home = spec && findHomeOf(state, spec);
-      const left = findLeftPath(state, task, true);
+      const left = findLeftPath(state, task, { isDrain: true });
       // Without data to move, a task is treated as in any other drain.
       const isPlain = spec && !tracksSlots(state, spec) && (home || left === undefined);
       const stop = isPlain ? findSeparated(task, node, state) : undefined;

@@ -21,7 +21,7 @@ import {
 import type { MoveGroup } from "./move-group.ts";
 import { readsOnlyCopy } from "./path-surveys.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
-import { slotKey } from "./records.ts";
+import { type MoveRecord, slotKey } from "./records.ts";
 import { findCopy, listCopies, meantBy } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
@@ -138,7 +138,7 @@ export function findSplitData(state: SwarmState, volume: string, node: Node): re
 export function findLeftPath(
   state: SwarmState,
   user: VolumeUser,
-  isDrain = false,
+  { isDrain, targetId }: Partial<Pick<MoveRecord, "isDrain" | "targetId">>,
 ): string | undefined {
   const labels = findLabels(state, user);
   const spec = state.get("service", user.serviceId)?.spec;
@@ -147,8 +147,10 @@ export function findLeftPath(
   const binds = (user.spec.container?.mounts ?? []).filter(isWritableBind);
   const countsRead =
     isDrain && protectsPlace(state, labels) && localVolumesOf(user.spec).length === 0;
-  const isLeft = ({ directory, isFree }: Binding): boolean =>
-    !isFree && !(isOnShare(directory) && protectsPlace(state, labels));
+  const isLeft = ({ directory, isFree, node }: Binding): boolean =>
+    !isFree &&
+    !(node && node.id === targetId) &&
+    !(isOnShare(directory) && protectsPlace(state, labels));
   return bindingsOf(state, user).find(
     (it) =>
       (binds.some(({ source }) => source === it.name) && isLeft(it)) ||

@@ -94,7 +94,7 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   const group = skipsCopy ? undefined : findMoveGroup(state, task, task.nodeId);
   const holder = findMoveHolder(state, task, { sourceId: task.nodeId, targetId }, group);
   const findings =
-    group === undefined || findLeftPath(state, task)
+    group === undefined || findLeftPath(state, task, { targetId })
       ? []
       : [...findUnmovedData(state, task, group)];
   if (holder !== undefined) {

@@ -179,7 +179,7 @@ function checkNodes(
         : `it needs directory ${home.directory} on ${home.hostname}; remove the stack, copy the directory, and run 'swarmctl stack deploy --home NODE'`;
     const path = move.skipsCopy
       ? undefined
-      : findLeftPath(view, slotOfService(service, slot), move.isDrain);
+      : findLeftPath(view, slotOfService(service, slot), move);
     if (path === undefined) return undefined;
     if (localVolumesOf(spec.task).length > 0)
       return `bind mount ${path} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;

@@ -100,7 +100,9 @@ function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataS
       (it) =>
         isWanted(it) && it.slot > 0 && it.spec.container?.mounts.some(({ readonly }) => readonly),
     )
-    .filter((it) => !findStackHome(view, it) && findLeftPath(view, it, true) !== undefined);
+    .filter(
+      (it) => !findStackHome(view, it) && findLeftPath(view, it, { isDrain: true }) !== undefined,
+    );
   const recorded = [...slots, ...volumes, ...readers].map((it) => it.serviceId);
   const services = [...new Set([...recorded, ...sharers.map(({ id }) => id)])]
     .flatMap((id) => view.get("service", id) ?? [])
