@@ -263,6 +263,11 @@ test.each([
     "safe; file accept db /a=/mnt/share/files; backup db; flags no db /b=anonymous; wait 6; power-off h1; wait 45; restore no db last",
     { started: 4 },
   ],
+  [
+    "a recovery returns each replica to its own copy of a volume",
+    "file accept db /a=own; flags accept solo /a=own replicas=2; file accept db version=2; wait 12; safe; recover new",
+    { started: 7 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

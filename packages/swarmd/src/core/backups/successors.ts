@@ -15,6 +15,7 @@ import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
+import { succeedSlots } from "../records/slot-data.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 
 const nodeConstraint = /^(\s*node\.(id|hostname)\s*[=!]=\s*)(.*?)\s*$/i;
@@ -60,6 +61,7 @@ export function succeedNodes(store: Batch, formers: readonly FormerNode[]): read
     passOn(store, homeRecords, former, node);
     passOn(store, directoryRecords, former, node);
   }
+  succeedSlots(store, formers);
   const rewrite = (task: TaskSpec): TaskSpec => rewriteConstraints(task, successors);
   const rewriteSpec = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: rewrite(spec.task) });
   for (const service of store.find("service", { by: "all" })) {

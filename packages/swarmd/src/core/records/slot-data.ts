@@ -2,14 +2,21 @@
 
 import type { Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { backupPolicy } from "@swarmkit/spec/backups";
-import { keyOfSlot, protectsData, tracksSlots, waitsForNode } from "@swarmkit/spec/data-model";
+import { backupPolicy, type FormerNode } from "@swarmkit/spec/backups";
+import {
+  keyOfSlot,
+  listCopies,
+  protectsData,
+  tracksSlots,
+  userOfSlot,
+  waitsForNode,
+} from "@swarmkit/spec/data-model";
 import { mountRolesPolicy, protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { listKeptPaths } from "@swarmkit/spec/kept-mounts";
 import { readLabel } from "@swarmkit/spec/labels";
-import { localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
+import { listVolumeMounts, localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
 import {
   type Labeled,
   type Policy,
@@ -18,8 +25,8 @@ import {
   stickyVolumesPolicy,
 } from "@swarmkit/spec/policies";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
-import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { listRecords, putRecord, removeRecord } from "./records.ts";
+import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
+import { changeRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export function findReplaceAfterMs(view: ReadView, service: Service, task: Task): number {
   const owner = view.get("service", ownerIdOf(service.spec) ?? "");
@@ -75,14 +82,29 @@ export function recordDataNode(
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }
 
-/**
- * For a recovery, which restores the replicas that have tasks. Only these records make a protected service's other replicas
- * wait for their data, and tell which ones it has had before it was scaled to zero.
- */
+/** For a recovery. Only a protected service's replicas keep their records, until `succeedSlots` has seen the new hosts. */
 export function forgetSlots(tx: WriteTransaction): void {
-  for (const [key, { serviceId, slot }] of listRecords(tx, slotRecords)) {
+  for (const [key, { serviceId }] of listRecords(tx, slotRecords)) {
     const { spec } = tx.get("service", serviceId) ?? {};
-    const isIdle = !tx.find("task", { by: "slot", serviceId, slot }).some(isWanted);
-    if (!isIdle || !spec?.replicated || !protectsData(tx, spec)) removeRecord(tx, slotRecords, key);
+    if (!spec?.replicated || !protectsData(tx, spec)) removeRecord(tx, slotRecords, key);
+  }
+}
+
+/**
+ * A host that has returned with a slot's volume keeps the slot, because several replicas' data can have that name. The recovery
+ * restores the other replicas that have tasks. Only these records make the idle ones wait for their data.
+ */
+export function succeedSlots(store: Batch, formers: readonly FormerNode[]): void {
+  for (const [key, { nodeId, serviceId, slot }] of listRecords(store, slotRecords)) {
+    const service = store.get("service", serviceId);
+    const former = formers.find(({ id }) => id === nodeId);
+    if (service === undefined || former === undefined) continue;
+    const survivor = listVolumeMounts(userOfSlot(store, service, slot))
+      .flatMap(({ name }) => listCopies(store, name))
+      .find((it) => it.hostname === former.hostname && it.presence === "reported");
+    if (survivor !== undefined)
+      store.update((tx) => changeRecord(tx, slotRecords, key, { nodeId: survivor.nodeId }));
+    else if (store.find("task", { by: "slot", serviceId, slot }).some(isWanted))
+      store.update((tx) => removeRecord(tx, slotRecords, key));
   }
 }
