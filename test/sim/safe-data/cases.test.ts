@@ -408,6 +408,11 @@ test.each([
     "safe; file accept db /a=spare image=store; wait 12; after 5 new-leader; wait 6; docker db /b=own; wait 1; file script db version=3",
     { refused: 1 },
   ],
+  [
+    "a removed service's scratch directory is no other service's data",
+    "safe; files h3 /srv/files/sub; file accept db /a=spare /c=/srv/files/sub roles=/c=scratch; file accept web /a=/srv/files/sub /c=spare; file accept db rename=store",
+    { started: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

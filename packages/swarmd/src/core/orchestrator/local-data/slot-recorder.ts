@@ -9,10 +9,12 @@ import {
   isLeftOver,
   listDirectoryMounts,
   protectsData,
+  roleOf,
   toPathPrefix,
   tracksSlots,
 } from "@swarmkit/spec/data-model";
 import {
+  type DirectoryRecord,
   directoryRecords,
   findMissingBind,
   hostPathOf,
@@ -64,6 +66,8 @@ export class SlotRecorder implements Component {
         if (service !== undefined && !tracksSlots(store, event.old.spec))
           recordService(store, service);
         if (service !== undefined) removeUnread(store, event.old, service);
+      } else if (event.table === "service" && event.kind === "remove") {
+        removeScratch(store, event.object);
       } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store);
     }
     if (events.some(mayFreeRecords)) removeUnused(store);
@@ -166,11 +170,26 @@ function removeUnread(store: Batch, old: Service, service: Service): void {
   if (earlier.length === 0 || !protectsData(store, service.spec)) return;
   const versions = listVersions(store, service).map(({ spec }) => spec);
   const kept = [service.spec, service.previousSpec, ...versions].flatMap(listPaths);
-  for (const path of earlier.filter((it) => !kept.includes(it))) {
-    const prefix = `${toPathPrefix(path)}${service.spec.annotations.name}.`;
-    for (const [key, { isWritable }] of listRecords(store, directoryRecords, prefix))
+  for (const path of earlier.filter((it) => !kept.includes(it)))
+    for (const [key, { isWritable }] of listOwnRecords(store, service, path))
       if (!isWritable) store.update((tx) => removeRecord(tx, directoryRecords, key));
-  }
+}
+
+/** Another service would take over these records, and with them scratch space for its data. */
+function removeScratch(store: Batch, service: Service): void {
+  const { spec } = service;
+  const scratch = spec.task.container?.mounts.filter((it) => roleOf(spec, it) === "scratch") ?? [];
+  for (const path of scratch.map(hostPathOf).filter(isDataPath))
+    for (const key of listOwnRecords(store, service, path).keys())
+      store.update((tx) => removeRecord(tx, directoryRecords, key));
+}
+
+function listOwnRecords(
+  store: Batch,
+  { spec }: Service,
+  path: string,
+): ReadonlyMap<string, DirectoryRecord> {
+  return listRecords(store, directoryRecords, `${toPathPrefix(path)}${spec.annotations.name}.`);
 }
 
 function mayFreeRecords(event: StoreEvent): boolean {
