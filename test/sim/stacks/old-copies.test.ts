@@ -364,3 +364,37 @@ test.each([
   expect(await hosts.ctl(again(after), "", server, 1)).toContain("--accept-risk drop:db:/data");
   await hosts.ctl(again(`--volume data:/data ${before}`));
 });
+
+test("a revert of one of a restore's old copies names the others, even after later restores", async () => {
+  const hosts = new OldCopyHosts();
+  const node = hosts.node("node-2");
+  const names = ["shop_a", "/srv/shop/files"];
+  const deploy = { labels: backupLabels, placement: { constraints: ["node.hostname==node-2"] } };
+  const db = { image: "db", volumes: ["a:/a", "./files:/b"], deploy };
+  for (const name of names) node.write(name, first);
+  await hosts.ctl("stack deploy", JSON.stringify({ services: { db }, volumes: { a: {} } }));
+  await hosts.enableBackups();
+  const notes: string[] = [];
+  for (const files of [second, { file: "third" }]) {
+    for (const name of names) node.write(name, files);
+    hosts.requestRestore("shop_db");
+    await hosts.work(() => hosts.restoreOf("shop_db").phase === "done");
+    notes.push(hosts.restoreOf("shop_db").notes);
+  }
+  const [, one, other] = /volume revert (\S+) (\S+)'/.exec(notes[0]) ?? [];
+  const printed = await hosts.ctl(`volume revert ${one}`);
+  expect(printed).toMatch(new RegExp(`has also left ${other}, so.*replacing`, "s"));
+  expect(await follow(hosts, printed)).not.toContain("has also left");
+  expect(names.map((it) => node.read(it))).toEqual([second, second]);
+});
+
+test("a revert of one of the copies that a move has left names the others", async () => {
+  const { hosts, other, own } = await withVolume("--sticky-volumes --volume more:/more");
+  hosts.node(own).write("more", first);
+  await hosts.ctl(`service move db.1 ${other}`);
+  for (const name of ["data", "more"]) hosts.node(other).write(name, second);
+  const printed = await hosts.ctl("volume revert data");
+  expect(printed).toContain(`'swarmctl volume revert data more --node ${own}'`);
+  await follow(hosts, printed);
+  expect(hosts.node(other).read("more")).toEqual(first);
+});

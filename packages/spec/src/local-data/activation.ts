@@ -22,6 +22,8 @@ export interface Displacement {
   readonly reason: string;
   /** Unix milliseconds. */
   readonly atMs: number;
+  /** The ID of the restore or the revert, which may have displaced several volumes. */
+  readonly operationId?: string | undefined;
 }
 
 export function toDisplacementLabel(displacement: Displacement): Labels {

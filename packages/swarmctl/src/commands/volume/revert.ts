@@ -10,6 +10,7 @@ import {
 import { isWithin } from "@swarmkit/spec/directories";
 import type { Labels } from "@swarmkit/spec/labels";
 import { readDisplacement } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError, usageError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
@@ -22,6 +23,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
+import { findCompanions, isSetAside } from "./companions.ts";
 import { nodeFlag } from "./local-volume.ts";
 
 interface Flags {
@@ -56,6 +58,7 @@ export const volumeRevert: AnyCommand = defineCommand<Flags>({
     const reverts =
       (await findUnfinished(context, names, nodeId, flags.to)) ??
       (await Promise.all([...new Set(names)].map(plan)));
+    await warnOfCompanions(context, reverts);
     const { restoreId, service } = await context.client
       .call("RevertCopy", reverts.length === 1 ? { ...reverts[0] } : { several: reverts })
       .catch((error: unknown) => {
@@ -68,6 +71,22 @@ export const volumeRevert: AnyCommand = defineCommand<Flags>({
     for (const { target } of reverts) context.write(`${target}\n`);
   },
 });
+
+async function warnOfCompanions(
+  context: CommandContext,
+  reverts: readonly Revert[],
+): Promise<void> {
+  const companions = await findCompanions(context, reverts);
+  const [first] = companions;
+  if (first === undefined) return;
+  const names = [...reverts, ...companions].map(({ name }) => name);
+  const node = isSetAside(first) ? [] : ["--node", first.hostname];
+  const command = formatShellLine(["swarmctl", "volume", "revert", ...names, ...node]);
+  const others = nameSome(companions.map(({ name }) => name));
+  context.tell(
+    `Warning: the same operation has also left ${others}, so the service's data may now be from different times; to put all of it back, run '${command}'\n`,
+  );
+}
 
 /** A revert that has begun may have changed what the old copies are, and a repeated command must still continue it. */
 async function findUnfinished(

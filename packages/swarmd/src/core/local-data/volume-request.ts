@@ -37,7 +37,10 @@ const requests = {
   verify: { isScan: true },
   manifest: { isScan: true, isStream: true },
   repair: { isScan: true },
-  activate: { query: { staging: "text", marker: "marker?", reason: "text?" }, isAudited: true },
+  activate: {
+    query: { staging: "text", marker: "marker?", reason: "text?", operationId: "text?" },
+    isAudited: true,
+  },
   inspect: { query: { outer: "text?", size: "flag?", subpath: "text?", tasks: "flag?" } },
   freeze: { query: { move: "text" } },
   handover: {

@@ -413,8 +413,14 @@ export class RestoreRun {
 
   async #swap(step: RestoreStep): Promise<void> {
     const { marker, name: volume, staging } = step;
-    const reason = this.#job.restore.reverts.length > 0 ? "revert" : "restore";
-    const call = { volume, operation: "activate", query: { staging, marker, reason } } as const;
+    const { id: operationId, reverts } = this.#job.restore;
+    const query = {
+      staging,
+      marker,
+      reason: reverts.length > 0 ? "revert" : "restore",
+      operationId,
+    };
+    const call = { volume, operation: "activate", query } as const;
     const answer = await volumesOn(this.#context, step)
       .ask(call, this.#context.signal)
       .catch((error: unknown) => {

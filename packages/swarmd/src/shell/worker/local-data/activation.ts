@@ -3,6 +3,7 @@
 import { dirname, join } from "node:path";
 import { readRequestName } from "@swarmkit/spec/directories";
 import { isSuperseded, toKeptName } from "@swarmkit/spec/local-data";
+import type { Displacement } from "@swarmkit/spec/local-data-operations";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { toImported } from "../../../core/local-data/markers.ts";
 import type { VolumeResult } from "../../../core/local-data/volume-request.ts";
@@ -59,9 +60,10 @@ export function activate(request: Activation): Promise<VolumeResult<"activate">>
 }
 
 /** The leader of an earlier release gives no reason for a restore. */
-function findReason({ marker, reason = "replaced" }: Activation["query"]): string {
-  if (marker === undefined) return "import";
-  return marker.state === "incoming" ? "move" : reason;
+function findCause(query: Activation["query"]): Pick<Displacement, "reason" | "operationId"> {
+  const { marker, operationId, reason = "replaced" } = query;
+  if (marker === undefined) return { reason: "import" };
+  return marker.state === "incoming" ? { reason: "move" } : { reason, operationId };
 }
 
 /** Whether the volume's marker proves the swap. A path has no marker. */
@@ -106,8 +108,9 @@ function swapVolume(swap: Swap): Promise<boolean> {
       if (await hasFiles(disk, directory)) {
         if (wasKept) throw new VolumeError(409, `volume ${name} was used during its replacement`);
       } else if (!wasKept) return false;
-      const reason = findEarlierReason(old) ?? findReason(query);
-      const kept = await volumes.provideOldCopy(keptName, { copyOf: name, reason });
+      const earlier = findEarlierReason(old);
+      const cause = earlier ? { reason: earlier } : findCause(query);
+      const kept = await volumes.provideOldCopy(keptName, { copyOf: name, ...cause });
       if (!wasKept) await disk.rename(directory, kept);
       // The marker's modification time tells whether the copy has been written to since.
       if (isSuperseded(old)) await disk.rename(markerPath(directory), markerPath(kept));
@@ -160,7 +163,7 @@ async function swapPath(swap: Swap, path: string): Promise<boolean> {
     const partial = join(dirname(staged), "previous");
     await disk.makeDirectory(partial);
     await disk.copy(old, { ...old, directory: partial }, signal);
-    const origin = { copyOf: path, reason: findReason(swap.query) };
+    const origin = { copyOf: path, ...findCause(swap.query) };
     await disk.rename(partial, await volumes.provideOldCopy(keptName, origin));
     return true;
   };
