@@ -391,3 +391,14 @@ test.each(grounds)(
     await expect(transfer.prepare(0)).rejects.toThrow("in use by container db");
   },
 );
+
+test.each(grounds)("on the %s, a node lists the files outside some patterns", async (_, ground) => {
+  const node = new TestNode(ground);
+  const names = ["18/docker/a", "a/docker/b", "p[1]/c", "p1/d", ".history", "e/.f", "lost+found/g"];
+  const except = ["[0-9]*/docker", "p\\[1]", ".*", "lost+found"];
+  for (const source of ["data", node.sourceOf("/data")]) {
+    await node.write(source, { ...Object.fromEntries(names.map((it) => [it, "1"])), empty: "" });
+    const { otherFiles } = await node.ask("inspect", source, { except });
+    expect(otherFiles.toSorted()).toEqual(["a/docker/b", "e/.f", "p1/d"]);
+  }
+});

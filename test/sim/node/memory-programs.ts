@@ -73,6 +73,15 @@ export function createFinder(files: MemoryFiles): Finder {
     // Every pass in memory compares contents.
     invalidate: async (_, { body }) => void (await readText(body)),
     digest: async (directory) => digestOf(files, directory),
+    async listFiles(directory, except) {
+      const toRegExp = (pattern: string): RegExp =>
+        new RegExp(
+          `^${pattern.replace(/\\.|[.*+^$(){}|]/g, (it) => (it === "*" ? ".*" : `\\${it.at(-1)}`))}(/|$)`,
+        );
+      return Object.entries(files.read(directory))
+        .filter(([name, text]) => text !== "" && !except.some((it) => toRegExp(it).test(name)))
+        .map(([name]) => name);
+    },
     hasSpecialFiles: async () => false,
     async setWitness(directory, token) {
       const entries = files.list(directory);

@@ -25,14 +25,45 @@ async function start(services: object): Promise<DatabaseHosts> {
   return hosts;
 }
 
-test("a dump fails if another service writes beside the database's directory", async () => {
-  const hosts = await start({
-    app: toService("db", ["a:/srv"], "postgres", { environment: { PGDATA: "/srv/pg" } }),
-    web: toService("web", ["a:/srv"]),
-  });
-  hosts.dataPath = "/srv";
-  expect(await hosts.fail("backup run shop_app")).toContain("lacks the files that shop_web writes");
-  expect(await hosts.ctl("backup run shop_app --force")).toContain("lacks the files");
+/** The files lie beside those of the server. */
+async function startBeside(mount: string, pgdata: string, files: readonly string[]) {
+  const environment = pgdata === "" ? {} : { PGDATA: pgdata };
+  const app = toService("db", [mount], "postgres", { environment });
+  const hosts = new DatabaseHosts();
+  await hosts.enableBackups();
+  await hosts.ctl("stack deploy", JSON.stringify({ services: { app }, volumes: { a: {} } }));
+  const [source = "", target = ""] = mount.split(":");
+  hosts.dataPath = target;
+  const name = source === "a" ? "shop_a" : source;
+  hosts.host.write(name, Object.fromEntries(files.map((it) => [it, "text"])));
+  return { hosts, app };
+}
+
+test.each([
+  ["a:/var/lib/postgresql", "", "18/docker/PG_VERSION", "exports/report.csv"],
+  ["a:/data", "/data/pg", "pg/PG_VERSION", "pg2/PG_VERSION"],
+  ["/srv/db:/data", "/data/pg", "pg/PG_VERSION", ".env"],
+])("a dump fails if %s has files beside the server's (%s)", async (mount, pgdata, own, other) => {
+  const { hosts, app } = await startBeside(mount, pgdata, [own, other]);
+  expect(await hosts.fail("backup run shop_app")).toContain(`on node-2 (${other}), and a restore`);
+  expect(await hosts.ctl("backup run shop_app --force")).toContain(other);
+  const paused = { ...app, ...toService("db", [mount], "pause") };
+  await hosts.ctl(
+    "stack deploy",
+    JSON.stringify({ services: { app: paused }, volumes: { a: {} } }),
+  );
+  expect(await hosts.ctl("backup run shop_app")).not.toContain("lacks");
+});
+
+test.each([
+  ["a:/var/lib/postgresql", "", ["18/docker/a", ".psql_history", ".cache/b"]],
+  ["a:/var/lib/postgresql", "", ["19/docker/a"]],
+  ["a:/var/lib/postgresql/data", "", ["base/a", "PG_VERSION"]],
+  ["a:/var/lib/postgresql/data", "/var/lib/postgresql/data/pgdata", ["pgdata/a", "lost+found/1"]],
+  ["/srv/db:/data", "/data/pg[1]/", ["pg[1]/a", ".gitignore"]],
+])("a dump stands for %s (%s) with %j", async (mount, pgdata, files) => {
+  const { hosts } = await startBeside(mount, pgdata, files);
+  expect(await hosts.ctl("backup run shop_app")).not.toContain("lacks");
 });
 
 test("a dump of a database on a subpath fails", async () => {
@@ -46,7 +77,7 @@ test("the directory of --waldir starts empty for a dump", async () => {
     app: toService("db", ["a:/pg", "b:/wal"], "postgres", { environment }),
   });
   hosts.dataPath = "/pg";
-  hosts.fill(["shop_b"], "saved");
+  hosts.host.write("shop_b", { "w/file": "saved" });
   await hosts.backUp();
   await hosts.ctl("backup verify shop_app");
   expect(hosts.seenByLoader).toEqual({ "/pg": {}, "/wal": {} });

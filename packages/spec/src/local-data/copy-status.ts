@@ -53,6 +53,8 @@ export interface VolumeInspection {
   readonly staleTaskIds?: readonly string[];
   /** For the same query: the mount points inside the path, relative to it. Earlier releases do not say. */
   readonly innerMounts?: readonly string[];
+  /** For the query `except`: some of the files outside those patterns. Earlier releases do not say. */
+  readonly otherFiles?: readonly string[];
 }
 
 /**

@@ -41,7 +41,7 @@ import type { FileHead } from "./catalog.ts";
 import { describeIdleData, describeUnmountedServer } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
-import { describePartialDump } from "./partial-volumes.ts";
+import { type DumpedPart, describePartialDump, listDumpedParts } from "./partial-volumes.ts";
 import {
   asRunning,
   describeObstacle,
@@ -63,6 +63,7 @@ export interface SlotSource {
     readonly task: Task;
     readonly words: readonly string[];
     readonly file: FileHead;
+    readonly parts: readonly DumpedPart[];
   };
   /** The bind mounts that a restore would replace. */
   readonly paths: readonly string[];
@@ -156,7 +157,8 @@ function planSlot(
     isDump || indexed.length === 0 ? task && view.get("node", task.nodeId) : source.value;
   if (node === undefined) return obstacle(`${key} has no ${isDump ? "running task" : "data yet"}`);
   const head = { slot, hostname: hostOf(node) };
-  const files = (isDump ? listBesideDump(view, service, slot) : saved).map((it) => ({
+  const archived = isDump ? listBesideDump(view, service, slot) : saved;
+  const files = archived.map((it) => ({
     ...head,
     path: toArchivePath(key, it.name),
     source: it.source,
@@ -165,7 +167,8 @@ function planSlot(
   }));
   const file = { ...head, source: "", path: toDumpPath(key, findPreset(service.spec)) };
   const paths = saved.flatMap(({ kind, name }) => (kind === "path" ? name : []));
-  const dump = isDump && task && { dump: { task, words, file } };
+  const parts = isDump ? listDumpedParts(view, service, slot, archived) : [];
+  const dump = isDump && task && { dump: { task, words, file, parts } };
   return checkNode(node) ?? succeed({ ...head, nodeId: node.id, task, paths, files, ...dump });
 }
 

@@ -1,6 +1,6 @@
 // Finds the mounts that hold the data of a dump. They get no archive, and start empty when the dump is loaded.
 
-import type { ContainerSpec, Service } from "@swarmkit/proto/types";
+import type { ContainerSpec, Mount, Service } from "@swarmkit/proto/types";
 import { isExcluded, toContainerPath } from "@swarmkit/spec/backups";
 import type { Binding } from "@swarmkit/spec/data-model";
 import { isWithin } from "@swarmkit/spec/directories";
@@ -10,6 +10,8 @@ const dataSetting = /(?:^|\s)(?:PGDATA=|-D\s*|data_directory=|--datadir[=\s])["'
 /** A server's logs of changes belong to its data, wherever they are. */
 const journalSetting =
   /(?:^|[\s=])(?:POSTGRES_INITDB_WALDIR=|--waldir[=\s]|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
+/** The home directories of the servers' users, in which shells and clients keep their histories. */
+const homes = ["/var/lib/mysql", "/var/lib/postgresql"];
 /** Configuration, logs and sockets, which a program needs in order to start. */
 const supportPath = /^\/(docker-entrypoint-initdb\.d|etc|run|usr\/local\/etc|var\/(log|run))(\/|$)/;
 
@@ -24,24 +26,40 @@ export function hasUnclearServer(service: Service): boolean {
   return new Set(listServerSources(service).guessed).size > 1;
 }
 
-/** Returns the server's directories that lie in a mount. */
-export function listServerDirectories(service: Service): readonly string[] {
-  return Object.values(locateServer(service))
-    .flat()
-    .filter((it) => findSource(service, it) !== undefined);
+/**
+ * Returns patterns for the server's files in a volume or path, relative to its root. Returns nothing if the server has all of
+ * it, or is unknown.
+ */
+export function listServerPatterns(service: Service, source: string): readonly string[] {
+  const { guessed, stated } = locateServer(service);
+  const toPattern = (path: string): string | readonly string[] => {
+    const { source: found, target = "", volumeOptions } = findMount(service, path) ?? {};
+    const below = `/${volumeOptions?.subpath ?? ""}/${path.slice(toContainerPath(target).length)}`;
+    return found === source ? escapePattern(toContainerPath(below).slice(1)) : [];
+  };
+  const directories = [...stated, ...guessed].flatMap(toPattern);
+  if (directories.length === 0 || directories.includes("")) return [];
+  // Only the image knows its major version, and Debian's packages name the directory `main`.
+  const versions = guessed.length > 0 ? ["[0-9]*/docker", "[0-9]*/main"] : [];
+  const dotfiles = homes.flatMap(toPattern).map((it) => (it === "" ? ".*" : `${it}/.*`));
+  return [...directories, ...versions, ...dotfiles];
+}
+
+export function escapePattern(path: string): string {
+  return path.replace(/[*?[\\]/g, "\\$&");
 }
 
 function listServerSources(service: Service): Record<"stated" | "guessed", readonly string[]> {
   const { guessed, stated } = locateServer(service);
-  const toSource = (it: string): string | readonly string[] => findSource(service, it) ?? [];
+  const toSource = (it: string): string | readonly string[] => findMount(service, it)?.source ?? [];
   return { stated: stated.flatMap(toSource), guessed: guessed.flatMap(toSource) };
 }
 
-/** Returns the source of the innermost mount that has the directory. */
-function findSource(service: Service, directory: string): string | undefined {
+/** Returns the innermost mount that has the directory. */
+function findMount(service: Service, directory: string): Mount | undefined {
   return findMain(service)
     ?.mounts.filter(({ target }) => isWithin(directory, toContainerPath(target)))
-    .toSorted((left, right) => right.target.length - left.target.length)[0]?.source;
+    .toSorted((left, right) => right.target.length - left.target.length)[0];
 }
 
 /** Returns the server's directories. Without a setting, it guesses those of the official images. */

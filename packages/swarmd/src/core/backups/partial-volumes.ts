@@ -3,14 +3,33 @@
 import type { Service } from "@swarmkit/proto/types";
 import { adviseAcceptance, nameRisk } from "@swarmkit/spec/admission";
 import { savesDump, toContainerPath } from "@swarmkit/spec/backups";
-import { listMountings, type Mounting, protectsData, roleOf } from "@swarmkit/spec/data-model";
+import {
+  type Binding,
+  listMountings,
+  type Mounting,
+  protectsData,
+  roleOf,
+} from "@swarmkit/spec/data-model";
 import { isWithin } from "@swarmkit/spec/directories";
-import { inForce } from "@swarmkit/spec/in-force";
+import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
-import { listDumped, listServerDirectories } from "./dump-mounts.ts";
+import { escapePattern, listDumped, listServerPatterns } from "./dump-mounts.ts";
 import type { Review } from "./project-directory.ts";
 import type { Load, RestoreRequest } from "./restore-types.ts";
-import { listSavedData } from "./saved-data.ts";
+import { listSavedData, nameData } from "./saved-data.ts";
+
+/** A volume or path that a dump stands for, provided that it has no files outside the patterns. */
+export interface DumpedPart {
+  readonly volume: string;
+  /** The name by which the user knows it. */
+  readonly label: string;
+  readonly except: readonly string[];
+}
+
+/** File systems and version control leave these, which is why a server often has a subdirectory. */
+const clutter = ["lost+found", ".snapshot", ".zfs", ".DS_Store", ".gitignore", ".gitkeep", ".keep"];
+const namedFilesMax = 3;
 
 /** Returns the directories of a volume or path that the service mounts, where `/` is all of it. */
 function listParts({ spec }: Service, source: string): readonly string[] {
@@ -30,17 +49,49 @@ function listOtherWriters(view: ReadView, { id }: Service, name: string): readon
 /** Explains why a protected dump cannot stand for the mount that it would replace. */
 export function describePartialDump(view: ReadView, service: Service): string | undefined {
   if (!savesDump(service.spec) || !protectsData(view, service.spec)) return undefined;
-  const directories = listServerDirectories(service);
-  for (const { name, source, targets } of listDumped(service, listSavedData(view, service, 1))) {
-    if (!listParts(service, source).includes("/"))
-      return `a dump cannot be restored into a subpath of ${name}`;
-    const isPart =
-      directories.length > 0 && !targets.some((it) => directories.includes(toContainerPath(it)));
-    const [other] = isPart ? listOtherWriters(view, service, name) : [];
-    if (other !== undefined)
-      return `the dump lacks the files that ${other.service.spec.annotations.name} writes to ${name}, and a restore would remove them`;
-  }
-  return undefined;
+  const part = listDumped(service, listSavedData(view, service, 1)).find(
+    ({ source }) => !listParts(service, source).includes("/"),
+  );
+  return part && `a dump cannot be restored into a subpath of ${part.name}`;
+}
+
+/** Returns the protected data that has no archive, although the server has only a part of it. */
+export function listDumpedParts(
+  view: ReadView,
+  service: Service,
+  slot: number,
+  archived: readonly Binding[],
+): readonly DumpedPart[] {
+  if (!protectsData(view, service.spec)) return [];
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
+  return listSavedData(view, service, slot).flatMap((data) => {
+    const { name, source } = data;
+    const own = listServerPatterns(version, source);
+    if (own.length === 0 || archived.some((it) => it.name === name)) return [];
+    const inner = archived
+      .filter((it) => it.kind === "path" && isWithin(it.name, name))
+      .map((it) => escapePattern(it.name.slice(name.length + 1)));
+    return { volume: name, label: nameData(data), except: [...own, ...inner, ...clutter] };
+  });
+}
+
+/** `files` is the node's answer. An earlier release gives none, which is only worth a warning, as is a forced backup's gap. */
+export function checkOtherFiles(
+  { key, isForced }: { readonly key: string; readonly isForced: boolean },
+  { hostname, label }: DumpedPart & { readonly hostname: string },
+  files: readonly string[] | undefined,
+): Outcome<string> {
+  const where = `${label} on ${hostname}`;
+  if (files === undefined)
+    return succeed(
+      `the dump lacks any files beside the database's directory in ${where}, which its older swarmd does not report`,
+    );
+  if (files.length === 0) return succeed("");
+  const more = files.length > namedFilesMax ? " and more" : "";
+  const names = files.toSorted().slice(0, namedFilesMax).join(", ") + more;
+  const what = `the dump lacks the files beside the database's directory in ${where} (${names}), and a restore would remove them`;
+  const remedy = `move them to another volume, or save the whole mount with --backup-method pause instead of a dump; to save only the dump, run 'swarmctl backup run --force ${key}'`;
+  return isForced ? succeed(what) : refuse("failed-precondition", `${what}; ${remedy}`);
 }
 
 /** Names the services that write to parts of the restored volumes which the service itself does not mount. */

@@ -60,6 +60,7 @@ export interface SaveJob {
   readonly plan: BackupPlan | undefined;
   /** The sizes of the previous backup's files. Empty if the user has accepted any change. */
   readonly sizes: Readonly<Record<string, number>>;
+  readonly isForced: boolean;
   readonly repositoryId: string;
   readonly prunes: boolean;
 }
@@ -112,6 +113,7 @@ export function beginSave(
     head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method, ...history },
     plan: plan.value,
     sizes: mayShrink ? {} : previous.sizes,
+    isForced: status.isForced,
     repositoryId,
     prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneAfterMs,
   };

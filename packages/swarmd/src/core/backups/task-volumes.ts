@@ -26,9 +26,11 @@ export function withTaskVolumes(
 ): SlotSource {
   const { hostname, slot } = planned;
   const saved = listSavedData(view, asRunning(view, service, slot), slot);
-  const own = taskVolumes.flatMap(({ target, volume: readFrom }): Archive | readonly [] => {
+  const named = taskVolumes.map(({ target, volume: readFrom }) => {
     const source = toKeptSource(service.spec.annotations.name, target, true);
-    const volume = source.replace("{{.Task.Slot}}", String(slot));
+    return { readFrom, source, target, volume: source.replace("{{.Task.Slot}}", String(slot)) };
+  });
+  const own = named.flatMap(({ readFrom, source, target, volume }): Archive | readonly [] => {
     const archive = planned.files.find((it) => it.volume === volume);
     if (archive !== undefined) return { ...archive, readFrom };
     const isDumped = planned.dump !== undefined && saved.some(({ name }) => name === volume);
@@ -37,7 +39,12 @@ export function withTaskVolumes(
     return { slot, hostname, path, source, target: toContainerPath(target), volume, readFrom };
   });
   const others = planned.files.filter(({ volume }) => !own.some((it) => it.volume === volume));
-  return { ...planned, files: [...others, ...own] };
+  const parts = (planned.dump?.parts ?? []).map((part) => ({
+    ...part,
+    volume: named.find(({ volume }) => volume === part.volume)?.readFrom ?? part.volume,
+  }));
+  const dump = planned.dump && { dump: { ...planned.dump, parts } };
+  return { ...planned, files: [...others, ...own], ...dump };
 }
 
 /** The node takes the files out of a task's volume once the task is to stop. Check this after reading them. */

@@ -41,7 +41,9 @@ const requests = {
     query: { staging: "text", marker: "marker?", reason: "text?", operationId: "text?" },
     isAudited: true,
   },
-  inspect: { query: { outer: "text?", size: "flag?", subpath: "text?", tasks: "flag?" } },
+  inspect: {
+    query: { outer: "text?", size: "flag?", subpath: "text?", tasks: "flag?", except: "list?" },
+  },
   freeze: { query: { move: "text" } },
   handover: {
     query: { move: "text", successor: "text", marker: "marker", basedOn: "text?" },

@@ -25,6 +25,7 @@ import {
   describeSplit,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
+import { checkOtherFiles } from "../../../core/backups/partial-volumes.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { checkTaskStayed, withTaskVolumes } from "../../../core/backups/task-volumes.ts";
@@ -71,7 +72,9 @@ export class BackupRun {
     const sources: SlotSource[] = [];
     for (const slot of plan?.slots ?? []) {
       await this.#checkMounts(slot);
-      sources.push(await this.#addTaskVolumes(slot));
+      const source = await this.#addTaskVolumes(slot);
+      await this.#checkDumped(source);
+      sources.push(source);
     }
     const slots = await this.#mergeSharers(sources);
     const files = slots.flatMap((slot) => slot.files);
@@ -109,6 +112,18 @@ export class BackupRun {
         checkStaleMounts(view, file, staleTaskIds, pathType === "file") ??
         (service && checkInnerMounts(view, service, file, innerMounts ?? []));
       if (problem !== undefined) throw new Error(problem);
+    }
+  }
+
+  async #checkDumped(slot: SlotSource): Promise<void> {
+    const node = volumesOn(this.#context, slot);
+    for (const part of slot.dump?.parts ?? []) {
+      const { volume, except } = part;
+      const call = { volume, operation: "inspect", query: { except } } as const;
+      const { otherFiles } = await node.ask(call, this.#context.signal);
+      const warning = checkOtherFiles(this.#job, { ...part, hostname: slot.hostname }, otherFiles);
+      if (!warning.ok) throw new Error(warning.message);
+      this.#warnings.add(warning.value);
     }
   }
 

@@ -87,6 +87,12 @@ export interface Finder {
   invalidate(directory: string, call: Call<"invalidate">): Promise<void>;
   /** Hashes the name, type, mode, owner and link target of every entry, and the size and mtime of every file. */
   digest(directory: string, signal: AbortSignal): Promise<string>;
+  /** Returns the first few regular files with contents, except at and below the patterns, which are those of `find -path`. */
+  listFiles(
+    directory: string,
+    except: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]>;
   /** Whether there is a socket, a pipe or a device. */
   hasSpecialFiles(place: DataPlace, signal: AbortSignal): Promise<boolean>;
   /** Removes all witness files, including those of an interrupted job, and creates a new one unless `token` is empty. */

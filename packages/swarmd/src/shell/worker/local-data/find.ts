@@ -11,6 +11,8 @@ const measureScript = `rsync --version > /dev/null && {
   du -s -B1 .; du -s -b .; find . -type f -size +0 -printf '%S\\n' | grep -qE '^0|e-' || echo dense
 } 2> /dev/null`;
 
+const listedFilesMax = 10;
+
 export const finder: Finder = {
   async sync(directory, signal) {
     await runConfined({ directory, access: "rw", script: "sync -f .", signal });
@@ -56,6 +58,13 @@ export const finder: Finder = {
     for await (const entry of readRecords(streamOutput(program)))
       sum += createHash("sha256").update(entry, "latin1").digest().readBigUInt64BE();
     return sum.toString(16);
+  },
+
+  async listFiles(directory, except, signal) {
+    const script = `find . \\( -false "$@" \\) -prune -o -type f -size +0 -printf '%P\\0' | head -z -n ${listedFilesMax}`;
+    const words = except.flatMap((pattern) => ["-o", "-path", `./${pattern}`]);
+    const output = await runConfined({ directory, access: "ro", script, words, signal });
+    return output.split("\0").filter(Boolean);
   },
 
   async hasSpecialFiles({ directory, file = "" }, signal) {

@@ -48,6 +48,11 @@ export const handlers: Handlers = {
   async inspect({ volumes, name, query, signal }) {
     const { disk } = volumes;
     const path = readRequestName(name);
+    if (query.except?.length) {
+      const { directory, file } = await volumes.locateData(name, signal);
+      const otherFiles = file ? [] : await disk.listFiles(directory, query.except, signal);
+      return { hasFiles: otherFiles.length > 0, isModified: false, otherFiles };
+    }
     if (path !== undefined) {
       const staleTaskIds = query.tasks ? await volumes.listStaleTasks(path, signal) : [];
       const [idShift, isLocal] = [await volumes.idShift(), await isLocalPath(disk, path)];
