@@ -88,3 +88,35 @@ test.each([
     expect(world.list()).toHaveLength(1);
   },
 );
+
+test.each([
+  ["/s/app.log", "created again", 0],
+  ["/s/app.log", "missing", 0],
+  ["/s/app.db", "created again", 1],
+  ["/s/app.db", "missing", 1],
+])("after %s was renamed and is %s, a backup exits with %i", async (path, state, exitCode) => {
+  const world = new AnonymousWorld();
+  for (const { node } of world.hosts) node.write(path, { "": "lines" });
+  await world.ctl(
+    "cluster update --defaults safe",
+    `service create --name db --constraint node.hostname==h1 --backup @daily --backup-method live --volume data:/a --volume ${path}:/b box`,
+  );
+  const [{ node, task }] = world.list();
+  node.write(path, { "": "lines".repeat(1000) });
+  await world.ctl("backup run db");
+  node.rename(path, `${path}.1`);
+  if (state !== "missing") node.write(path, { "": "" });
+  node.staleTaskIds = state === "missing" ? [] : [task.id];
+  const files = world.write("later");
+  await world.wait(10_000);
+  const result = await world.run({ line: "backup run db" });
+  expect(result.exitCode, result.stderr).toBe(exitCode);
+  if (exitCode !== 0) return;
+  expect(result.stdout + result.stderr).toContain(`the log ${path} on h1 has been rotated`);
+  node.write(path, { "": "new" });
+  node.staleTaskIds = [];
+  world.write("unwanted");
+  await world.ctl("backup restore db");
+  expect(world.read()).toMatchObject(files);
+  expect(world.read()[0]).not.toHaveProperty("unwanted");
+});

@@ -145,3 +145,8 @@ export function nameVolumes({ task }: { readonly task: TaskSpec }): string {
 export function isAnonymousSource(source: string): boolean {
   return /^$|^[0-9a-f]{64}$|^[\w-]+-anon\..*\.[0-9a-f]{8}$/.test(source);
 }
+
+/** Whether a single file with this path, on the host or in a container, is one that logrotate may truncate or rename. */
+export function isLogPath(path: string): boolean {
+  return /\.log$|\/logs?\//.test(path);
+}

@@ -61,6 +61,7 @@ export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
 export {
   isAnonymousSource,
+  isLogPath,
   isScratchPath,
   listDataMounts,
   perTaskTemplate,

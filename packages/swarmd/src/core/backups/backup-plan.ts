@@ -46,6 +46,7 @@ import {
   asRunning,
   describeObstacle,
   findRunningTask,
+  isLogFile,
   listOmissions,
   listSavedData,
   nameData,
@@ -75,6 +76,8 @@ export interface Archive extends FileHead {
   readonly volume: string;
   /** The task's own volume, if that still has the files. */
   readonly readFrom?: string;
+  /** A single file that may have been rotated, and so may be small or missing. */
+  readonly isLog?: boolean;
 }
 
 export interface BackupPlan {
@@ -164,6 +167,7 @@ function planSlot(
     source: it.source,
     target: toContainerPath(it.targets[0] ?? ""),
     volume: it.name,
+    ...(isLogFile(it) && { isLog: true }),
   }));
   const file = { ...head, source: "", path: toDumpPath(key, findPreset(service.spec)) };
   const paths = saved.flatMap(({ kind, name }) => (kind === "path" ? name : []));

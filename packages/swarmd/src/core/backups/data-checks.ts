@@ -119,6 +119,11 @@ export function checkStaleMounts(
   return [what, remount, stop, merge, reveal].join("; ");
 }
 
+/** Returns a warning. */
+export function describeRotated({ hostname, source }: FileHead): string {
+  return `the log ${source} on ${hostname} has been rotated, so the backup lacks what the service has written to it since; use logrotate's copytruncate, or mount the log's directory`;
+}
+
 /** Returns a warning, because a first or forced dump has no size check, and a pipe can hide a late failure. */
 export function describeErrorOutput(path: string, errorOutput: string): string {
   if (errorOutput === "") return "";

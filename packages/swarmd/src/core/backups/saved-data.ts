@@ -15,6 +15,7 @@ import {
   type Binding,
   bindingsOf,
   findDirectoryNode,
+  isLogPath,
   listData,
   type MountedData,
   protectsData,
@@ -57,6 +58,11 @@ export interface Omission {
   readonly target: string;
   /** `CAUSE; REMEDY`. Undefined if the data could be saved. */
   readonly obstacle: string | undefined;
+}
+
+/** A backup has a single-file log as far as it can, and never fails because of it. */
+export function isLogFile({ directory, name, targets }: Binding): boolean {
+  return directory?.isFile === true && [name, ...targets].some(isLogPath);
 }
 
 export function findRunningTask(view: ReadView, { id }: Service, slot: number): Task | undefined {

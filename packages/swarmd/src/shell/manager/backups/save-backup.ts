@@ -22,6 +22,7 @@ import {
   checkStaleMounts,
   describeErrorOutput,
   describeMoved,
+  describeRotated,
   describeSplit,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
@@ -71,8 +72,7 @@ export class BackupRun {
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
     const sources: SlotSource[] = [];
     for (const slot of plan?.slots ?? []) {
-      await this.#checkMounts(slot);
-      const source = await this.#addTaskVolumes(slot);
+      const source = await this.#addTaskVolumes(await this.#checkMounts(slot));
       await this.#checkDumped(source);
       sources.push(source);
     }
@@ -96,12 +96,20 @@ export class BackupRun {
     };
   }
 
-  async #checkMounts(slot: SlotSource): Promise<void> {
+  /** Omits the logs that are missing, unless nothing would be left. */
+  async #checkMounts(slot: SlotSource): Promise<SlotSource> {
+    let { files } = slot;
     const { signal, store } = this.#context;
     const node = volumesOn(this.#context, slot);
     for (const file of slot.files.filter(({ volume }) => slot.paths.includes(volume))) {
       const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
       const { innerMounts, pathType, staleTaskIds = [] } = await node.ask(call, signal);
+      if (file.isLog && pathType !== "directory") {
+        const isMissing = pathType === "missing";
+        if (isMissing || staleTaskIds.length > 0) this.#warnings.add(describeRotated(file));
+        if (isMissing && (slot.dump || files.length > 1)) files = files.filter((it) => it !== file);
+        continue;
+      }
       const view = store.view();
       const service = findServiceOfKey(view, this.#job.key);
       if (innerMounts === undefined && service && protectsData(view, service.spec))
@@ -113,6 +121,7 @@ export class BackupRun {
         (service && checkInnerMounts(view, service, file, innerMounts ?? []));
       if (problem !== undefined) throw new Error(problem);
     }
+    return { ...slot, files };
   }
 
   async #checkDumped(slot: SlotSource): Promise<void> {
@@ -293,11 +302,12 @@ export class BackupRun {
 
   /** The size is checked before restic's input is closed, so a rejected file leaves no snapshot. */
   async #saveFile(
-    file: FileHead,
+    file: FileHead & Pick<Archive, "isLog">,
     data: AsyncIterable<Uint8Array>,
     { hasFiles = true, command }: { hasFiles?: boolean; command?: TaskCommand } = {},
   ): Promise<void> {
-    const { key: service, sizes: previous } = this.#job;
+    const { key: service } = this.#job;
+    const previous = file.isLog ? {} : this.#job.sizes;
     const sizes = this.#sizes;
     async function* check(): AsyncGenerator<Uint8Array> {
       let bytes = 0;

@@ -4,7 +4,7 @@
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
-import { isScratchPath } from "@swarmkit/spec/data-model";
+import { isLogPath, isScratchPath } from "@swarmkit/spec/data-model";
 import { hostPathOf, isDataPath, toRequestName } from "@swarmkit/spec/directories";
 import { listVolumeMounts, versionOf } from "@swarmkit/spec/local-data";
 import { composeLabels, listWrittenData, projectOf } from "@swarmkit/spec/local-data-operations";
@@ -208,7 +208,7 @@ function isMissing(found: Sighting, note: Note | undefined): boolean {
 
 /** logrotate truncates a log while its task is stopped too, as during a boot. */
 function isLog(mount: Mount): boolean {
-  return [hostPathOf(mount), mount.target].some((it) => /\.log$|\/logs?\//.test(it));
+  return [hostPathOf(mount), mount.target].some(isLogPath);
 }
 
 /** A job has no label that says whether it is protected, so it follows the notes of the replicas. */
