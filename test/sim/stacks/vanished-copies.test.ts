@@ -80,3 +80,25 @@ test("a replica that returns while its node is down waits if that has lost its c
   for (const id of ["node-1", "node-2"])
     expect(hosts.node(id).markerOf("files")?.state).toBe("current");
 });
+
+test.each([
+  ["node drain node-3", "node activate node-3"],
+  ["stack rm shop", "stack deploy -d"],
+])("after '%s', a global task waits for a copy that its node has lost", async (stop, resume) => {
+  const file = compose(global);
+  const hosts = await start(file);
+  await hosts.ctl(stop);
+  await hosts.wait(60_000);
+  await hosts.setPower("node-3", false);
+  hosts.node("node-3").remove("files");
+  await hosts.ctl(resume, file);
+  await hosts.setPower("node-3", true);
+  await hosts.wait(60_000);
+  expect(hosts.runningOn).toEqual(["node-1", "node-2"]);
+  expect(await hosts.ctl("task why shop_web")).toContain("volume choose files");
+  await hosts.ctl("volume choose files --node node-3 --force");
+  await hosts.wait(60_000);
+  expect(hosts.runningOn).toHaveLength(3);
+  for (const id of ["node-1", "node-2"])
+    expect(hosts.node(id).markerOf("files")?.state).toBe("current");
+});

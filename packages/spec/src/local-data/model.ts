@@ -57,6 +57,7 @@ export {
   type Mounting,
   nameAnonymousVolume,
 } from "./displaced.ts";
+export { describeMissingCopy, isGlobalData, listGlobalCopies } from "./global-volumes.ts";
 export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
 export {

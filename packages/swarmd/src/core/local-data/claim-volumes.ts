@@ -9,6 +9,7 @@ import {
   findCopy,
   findSlotNodeId,
   listCopies,
+  listGlobalCopies,
   locateVolumes,
   sharersOf,
 } from "@swarmkit/spec/data-model";
@@ -43,7 +44,9 @@ interface Assignment {
 
 export function claimVolumes(view: ReadView, task: Task, node: Node): Claims {
   const service = findServiceOf(view, task);
-  if (service === undefined || isGlobal(service.spec)) return { labels: {}, records: [] };
+  // The node checks these claims, in case a volume has disappeared since its last report.
+  if (service === undefined || isGlobal(service.spec))
+    return { labels: toClaimsLabel(listGlobalCopies(view, task)), records: [] };
   const assignment = { view, task, service, node };
   const located = locateVolumes(view, task);
   const records = listVolumeMounts(task).flatMap((mount) => {

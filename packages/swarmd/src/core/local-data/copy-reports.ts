@@ -193,7 +193,7 @@ function correct(
 
 /** A protected service that was created for a removed one's data must wait for it too, although it has yet to start there. */
 function findOwnerId(view: ReadView, copy: CopyRecord): string {
-  const { isUnused, name, presence, serviceId, state, writer } = copy;
+  const { isUnused, name, presence, serviceId, state, usedBy, writer } = copy;
   const hasFiles = presence === "reported" && state === "current" && !isUnused;
   const isLeft = serviceId !== "" && view.get("service", serviceId) === undefined;
   if (!hasFiles || !isLeft) return serviceId;
@@ -201,7 +201,7 @@ function findOwnerId(view: ReadView, copy: CopyRecord): string {
   const isOnly = currentOf(view, name).length <= 1;
   const heir = sharersOf(view, name).find(
     ({ mount, service: { spec } }) =>
-      (isOnly || writer.startsWith(`${spec.annotations.name}.`)) &&
+      (isOnly || (writer || `${usedBy}.`).startsWith(`${spec.annotations.name}.`)) &&
       protectsData(view, spec) &&
       spec.task.container?.mounts.some(
         (it) => it.source === mount.source && !it.readonly && roleOf(spec, it) !== "scratch",

@@ -8,7 +8,12 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { placeLaterData, sharedSite, tracksSlots } from "@swarmkit/spec/data-model";
+import {
+  describeMissingCopy,
+  placeLaterData,
+  sharedSite,
+  tracksSlots,
+} from "@swarmkit/spec/data-model";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
@@ -78,6 +83,8 @@ export class Scheduler implements Component {
   readonly #rebalancer: Rebalancer;
   /** The entries of `#preassigned` that have not been tried since they were added. */
   readonly #untriedPreassigned = new Set<string>();
+  /** The preassigned tasks whose data is in doubt. */
+  readonly #awaitingData = new Set<string>();
   #passAt: Millis | undefined;
   readonly #addresses: NodeAddresses;
   readonly #isPlan: boolean;
@@ -169,6 +176,8 @@ export class Scheduler implements Component {
       if (hasBecomeStateful) this.#bindTasksOf(id, store);
     }
     this.#isBoundDue ||= this.#bound.size > 0 && affectsOwnNodes(event);
+    if (this.#awaitingData.size > 0 && affectsOwnNodes(event))
+      for (const taskId of this.#awaitingData) this.#untriedPreassigned.add(taskId);
   }
 
   #learnRules(event: StoreEvent, store: Batch): void {
@@ -292,6 +301,7 @@ export class Scheduler implements Component {
     this.#gate.drop(taskId);
     this.#preassigned.delete(taskId);
     this.#untriedPreassigned.delete(taskId);
+    this.#awaitingData.delete(taskId);
     this.#bound.delete(taskId);
     this.#groups.leave(taskId);
   }
@@ -356,10 +366,9 @@ export class Scheduler implements Component {
       if (task === undefined || node === undefined) continue;
       const filters = this.#filtersForOne(task, store);
       const verdict = judge(filters, node);
-      const obstacle =
-        verdict === undefined
-          ? placeLaterData(store, task)?.doubt
-          : explainFailures(filters, [verdict]);
+      const doubt = placeLaterData(store, task)?.doubt ?? describeMissingCopy(store, task);
+      if (doubt !== undefined) this.#awaitingData.add(taskId);
+      const obstacle = verdict === undefined ? doubt : explainFailures(filters, [verdict]);
       if (obstacle === undefined) this.#assign(task, node, store, now);
       else describeFailure(taskId, obstacle, store, now);
     }
@@ -457,7 +466,8 @@ export class Scheduler implements Component {
   #assign(task: Task, node: NodeInfo, store: Batch, now: Millis): boolean {
     const choice = this.#volumes.choose(clusterMounts(task), node);
     // A move claims the volumes of its tasks when they have arrived.
-    const mayHaveData = this.#bound.has(task.id) && moveMarkerOf(task) !== "planned";
+    const isBound = this.#bound.has(task.id) && moveMarkerOf(task) !== "planned";
+    const mayHaveData = isBound || (task.slot === 0 && task.jobIteration === undefined);
     const claims = mayHaveData ? claimVolumes(store, task, node.node) : undefined;
     const assigned =
       choice.ok && assignTask(task, { node, volumes: choice.attachments, claims }, store, now);

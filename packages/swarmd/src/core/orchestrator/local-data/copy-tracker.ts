@@ -1,7 +1,7 @@
 // Keeps the index of volume copies in step with the tasks, services and nodes. The nodes' reports do the rest.
 // Writes copy records, slot records that it has adopted, and the status and labels of tasks on superseded copies.
 
-import { findCurrent, hasVanished, listCopies } from "@swarmkit/spec/data-model";
+import { findCurrent, hasVanished, isGlobalData, listCopies } from "@swarmkit/spec/data-model";
 import {
   type CurrentCopy,
   isMoveCommitted,
@@ -135,7 +135,7 @@ function findRemembered(view: ReadView): (copy: CopyRecord) => boolean {
       byNode.get(nodeId) ??
       new Set(listRecordsOn(view, slotRecords, nodeId).map((slot) => slot.serviceId));
     byNode.set(nodeId, serviceIds);
-    return serviceIds.has(serviceId) || hasVanished(view, copy);
+    return serviceIds.has(serviceId) || hasVanished(view, copy) || isGlobalData(view, copy);
   };
 }
 
