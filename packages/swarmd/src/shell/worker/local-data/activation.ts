@@ -160,6 +160,8 @@ async function swapPath(swap: Swap, path: string): Promise<boolean> {
   const keep = async (): Promise<boolean> => {
     if (wasKept || !(await inspectPath(disk, real)).hasFiles) return wasKept;
     const old = await locatePath(disk, real);
+    // A leader that has failed during its check of the disk has left its witness file.
+    if (old.file === undefined) await disk.setWitness(old.directory, "", signal);
     const partial = join(dirname(staged), "previous");
     await disk.makeDirectory(partial);
     await disk.copy(old, { ...old, directory: partial }, signal);
