@@ -91,7 +91,8 @@ test.each([
 
 test.each([
   ["/s/app.log", "created again", 0],
-  ["/s/app.log", "missing", 0],
+  ["/s/app.log", "missing", 1],
+  ["/s/logs/app.db", "created again", 1],
   ["/s/app.db", "created again", 1],
   ["/s/app.db", "missing", 1],
 ])("after %s was renamed and is %s, a backup exits with %i", async (path, state, exitCode) => {

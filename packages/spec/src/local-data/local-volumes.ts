@@ -148,5 +148,5 @@ export function isAnonymousSource(source: string): boolean {
 
 /** Whether a single file with this path, on the host or in a container, is one that logrotate may truncate or rename. */
 export function isLogPath(path: string): boolean {
-  return /\.log$|\/logs?\//.test(path);
+  return /\.log$|^\/var\/log\//.test(path);
 }

@@ -76,7 +76,7 @@ export interface Archive extends FileHead {
   readonly volume: string;
   /** The task's own volume, if that still has the files. */
   readonly readFrom?: string;
-  /** A single file that may have been rotated, and so may be small or missing. */
+  /** A single file that may have been rotated, and so may have shrunk. */
   readonly isLog?: boolean;
 }
 

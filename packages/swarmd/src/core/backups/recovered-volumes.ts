@@ -5,7 +5,7 @@ import { findSlotNodeId, listSlots } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { isLogFile, listSavedData } from "./saved-data.ts";
+import { listSavedData } from "./saved-data.ts";
 
 /** A volume or directory on a node, which already has the data of another service's newer backup. */
 export interface NewerCopy {
@@ -44,8 +44,7 @@ export function describeMissing(view: ReadView, service: Service): string | unde
   };
   const missing = listSlots(view, service)
     .filter((slot) => service.spec.replicated?.replicas !== 0 || !waits(slot))
-    .flatMap((slot) => listSavedData(view, service, slot))
-    .flatMap((data) => (isLogFile(data) ? [] : data.name))
+    .flatMap((slot) => listSavedData(view, service, slot).map(({ name }) => name))
     .filter(
       (name) => !covered.includes(name) && (own.isRecovery || own.lostVolumes.includes(name)),
     );

@@ -60,7 +60,7 @@ export interface Omission {
   readonly obstacle: string | undefined;
 }
 
-/** A backup has a single-file log as far as it can, and never fails because of it. */
+/** A backup has the present file of a single-file log, even if the task still writes to a rotated one. */
 export function isLogFile({ directory, name, targets }: Binding): boolean {
   return directory?.isFile === true && [name, ...targets].some(isLogPath);
 }

@@ -72,7 +72,8 @@ export class BackupRun {
       this.#job = { ...this.#job, head: { ...head, isUnscheduled: true } };
     const sources: SlotSource[] = [];
     for (const slot of plan?.slots ?? []) {
-      const source = await this.#addTaskVolumes(await this.#checkMounts(slot));
+      await this.#checkMounts(slot);
+      const source = await this.#addTaskVolumes(slot);
       await this.#checkDumped(source);
       sources.push(source);
     }
@@ -96,18 +97,14 @@ export class BackupRun {
     };
   }
 
-  /** Omits the logs that are missing, unless nothing would be left. */
-  async #checkMounts(slot: SlotSource): Promise<SlotSource> {
-    let { files } = slot;
+  async #checkMounts(slot: SlotSource): Promise<void> {
     const { signal, store } = this.#context;
     const node = volumesOn(this.#context, slot);
     for (const file of slot.files.filter(({ volume }) => slot.paths.includes(volume))) {
       const call = { volume: file.volume, operation: "inspect", query: { tasks: true } } as const;
       const { innerMounts, pathType, staleTaskIds = [] } = await node.ask(call, signal);
-      if (file.isLog && pathType !== "directory") {
-        const isMissing = pathType === "missing";
-        if (isMissing || staleTaskIds.length > 0) this.#warnings.add(describeRotated(file));
-        if (isMissing && (slot.dump || files.length > 1)) files = files.filter((it) => it !== file);
+      if (file.isLog && pathType === "file") {
+        if (staleTaskIds.length > 0) this.#warnings.add(describeRotated(file));
         continue;
       }
       const view = store.view();
@@ -121,7 +118,6 @@ export class BackupRun {
         (service && checkInnerMounts(view, service, file, innerMounts ?? []));
       if (problem !== undefined) throw new Error(problem);
     }
-    return { ...slot, files };
   }
 
   async #checkDumped(slot: SlotSource): Promise<void> {
