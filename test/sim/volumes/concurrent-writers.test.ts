@@ -81,9 +81,22 @@ test.each([
   ["mysql:8", "mysqld --port=3307", 1],
   ["redis:7", "redis-cli --rdb /a/dump", 0],
   ["shop", "celery -A shop worker", 0],
+  ["shop", "--target=worker", 0],
 ])("%s beside itself with the command '%s' exits with %i", async (image, command, exitCode) => {
   const world = new AnonymousWorld();
   await world.ctl("cluster update --defaults safe");
   const one = { image, volumes: ["data:/a"] };
   expect(await world.attempt({ one, other: { ...one, command } })).toMatchObject({ exitCode });
+});
+
+test("two servers with their own options may share their initial scripts", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const volumes = ["data:/docker-entrypoint-initdb.d"];
+  const [one, other] = [1, 2].map((id) => ({
+    image: "mysql:8",
+    volumes,
+    command: `--server-id=${id}`,
+  }));
+  expect(await world.attempt({ one, other })).toMatchObject({ exitCode: 0 });
 });

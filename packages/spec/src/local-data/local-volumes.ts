@@ -150,3 +150,8 @@ export function isAnonymousSource(source: string): boolean {
 export function isLogPath(path: string): boolean {
   return /\.log$|^\/var\/log\//.test(path);
 }
+
+/** Whether a path in a container has configuration, logs or sockets, which a program needs in order to start. */
+export function isSupportPath(path: string): boolean {
+  return /^\/(docker-entrypoint-initdb\.d|etc|run|usr\/local\/etc|var\/(log|run))(\/|$)/.test(path);
+}

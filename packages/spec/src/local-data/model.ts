@@ -64,6 +64,7 @@ export {
   isAnonymousSource,
   isLogPath,
   isScratchPath,
+  isSupportPath,
   listDataMounts,
   perTaskTemplate,
 } from "./local-volumes.ts";

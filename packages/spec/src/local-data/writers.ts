@@ -2,7 +2,7 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { listWriters, type Writer } from "../pods/writers.ts";
 import { reachesPath, readRequestName } from "./directories.ts";
-import { isSystemPath, localVolumesOf } from "./local-volumes.ts";
+import { isSupportPath, isSystemPath, localVolumesOf } from "./local-volumes.ts";
 import { listVolumeMounts, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
 /** Names that expand differently for each service. */
@@ -40,7 +40,11 @@ export function runSameProgram(one: Writer, other: Writer): boolean {
   return one.program === other.program && commandOf(one) === commandOf(other);
 }
 
-/** Whether both start their image's own server, and differ only in its options. */
+/** The options of other programs often select a role, as in `--target=worker`. */
+const databaseImage =
+  /^(mariadb|mongo|mysql|percona|pgvector|postgis|postgres|redis|timescaledb|valkey)/;
+
+/** Whether both start their image's database server, and differ only in its options. */
 export function runSameServer(one: Writer, other: Writer): boolean {
   const toServer = (it: Writer): Writer => {
     const { container } = it.member.spec;
@@ -48,7 +52,8 @@ export function runSameServer(one: Writer, other: Writer): boolean {
     const [base, name] = [it.program ?? "", first].map((text) => text.split("/").at(-1));
     const isServer =
       first.startsWith("-") || [`${base}d`, `${base}-server`, "postgres"].includes(name ?? "");
-    if (!container || !isServer) return it;
+    const isData = databaseImage.test(base ?? "") && !isSupportPath(it.mount.target);
+    if (!container || !isServer || !isData) return it;
     const spec = { ...it.member.spec, container: { ...container, command: [], args: [] } };
     return { ...it, member: { ...it.member, spec } };
   };

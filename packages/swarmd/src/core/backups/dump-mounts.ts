@@ -2,7 +2,7 @@
 
 import type { ContainerSpec, Mount, Service } from "@swarmkit/proto/types";
 import { isExcluded, toContainerPath } from "@swarmkit/spec/backups";
-import type { Binding } from "@swarmkit/spec/data-model";
+import { type Binding, isSupportPath } from "@swarmkit/spec/data-model";
 import { isWithin } from "@swarmkit/spec/directories";
 import { listMembers } from "@swarmkit/spec/pods";
 
@@ -12,8 +12,6 @@ const journalSetting =
   /(?:^|[\s=])(?:POSTGRES_INITDB_WALDIR=|--waldir[=\s]|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
 /** The home directories of the servers' users, in which shells and clients keep their histories. */
 const homes = ["/var/lib/mysql", "/var/lib/postgresql"];
-/** Configuration, logs and sockets, which a program needs in order to start. */
-const supportPath = /^\/(docker-entrypoint-initdb\.d|etc|run|usr\/local\/etc|var\/(log|run))(\/|$)/;
 
 /** Returns those of `data` that hold the data directory of PostgreSQL, MariaDB or MySQL. */
 export function listServerData(service: Service, data: readonly Binding[]): readonly Binding[] {
@@ -90,7 +88,7 @@ export function listPossibleData(service: Service, data: readonly Binding[]): re
     ({ directory, source, targets }) =>
       isWrittenByMain(service, source) &&
       !directory?.isFile &&
-      !targets.every((it) => supportPath.test(toContainerPath(it))),
+      !targets.every((it) => isSupportPath(toContainerPath(it))),
   );
 }
 
