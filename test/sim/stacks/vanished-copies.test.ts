@@ -102,3 +102,11 @@ test.each([
   for (const id of ["node-1", "node-2"])
     expect(hosts.node(id).markerOf("files")?.state).toBe("current");
 });
+
+test("a global task does not wait for a volume that its service had given up", async () => {
+  const file = compose(global);
+  const hosts = await start(file);
+  await loseCopy(hosts, `${risk} service update shop_web --mount-rm /data`);
+  await hosts.ctl("stack deploy", file);
+  expect(hosts.runningOn).toHaveLength(3);
+});

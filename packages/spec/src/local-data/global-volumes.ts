@@ -7,14 +7,16 @@ import { protectsPlace } from "./protection.ts";
 import { findRole } from "./roles.ts";
 import { formatDoubt } from "./task-moves.ts";
 import { findCopy } from "./volume-index.ts";
-import { listVolumeMounts } from "./volume-mounts.ts";
+import { findMount } from "./volume-locator.ts";
+import { listVolumeMounts, slotOfService } from "./volume-mounts.ts";
 
 /** Whether a protected global service has written to the copy, and would miss it on that node. */
 export function isGlobalData(state: SwarmState, copy: CopyRecord): boolean {
-  const spec = state.get("service", copy.serviceId)?.spec;
+  const service = state.get("service", copy.serviceId);
+  if (service?.spec.global === undefined || !protectsPlace(state, service.spec)) return false;
   const hasFiles = copy.state === "current" && !copy.isUnused;
-  const hasNode = state.get("node", copy.nodeId) !== undefined;
-  return hasFiles && hasNode && spec?.global !== undefined && protectsPlace(state, spec);
+  const isMounted = findMount(slotOfService(service, 0), copy.name)?.isWritable === true;
+  return hasFiles && isMounted && state.get("node", copy.nodeId) !== undefined;
 }
 
 /** Returns the copies on which a global task must start. */
