@@ -17,7 +17,7 @@ import {
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { inspectPaths } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
-import { recover } from "../safe-data/recovery.ts";
+import { keepData, recover } from "../safe-data/recovery.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 
 async function start(...lines: readonly string[]): Promise<AnonymousWorld> {
@@ -290,4 +290,17 @@ test("a file in an earlier directory is no survivor", async () => {
   const link = { callNode: (_, call) => disk.call(call), clock: disk.clock };
   const [{ identity }] = await inspectPaths(link, [{ path: "/s/db", nodes: [node] }]);
   expect(findReplacedDirectory(world.view, data, node, identity)?.path).toBe("/s/db");
+});
+
+test("a canceled restore frees a replica whose node was removed before the recovery", async () => {
+  const world = await start("service create --name db --volume data:/a box");
+  const [{ host }] = world.list();
+  await world.do(`power-off ${host}`);
+  await world.wait(120_000);
+  await world.ctl(`node rm -f ${host}`);
+  await recover(world, host, true);
+  await keepData(world);
+  await world.ctl("backup restore db --cancel");
+  await world.wait(120_000);
+  expect(world.list()).toHaveLength(1);
 });

@@ -98,10 +98,10 @@ export function succeedSlots(store: Batch, formers: readonly FormerNode[]): void
   for (const [key, { nodeId, serviceId, slot }] of listRecords(store, slotRecords)) {
     const service = store.get("service", serviceId);
     const former = formers.find(({ id }) => id === nodeId);
-    if (service === undefined || former === undefined) continue;
+    if (service === undefined || store.get("node", nodeId) !== undefined) continue;
     const survivor = listVolumeMounts(userOfSlot(store, service, slot))
       .flatMap(({ name }) => listCopies(store, name))
-      .find((it) => it.hostname === former.hostname && it.presence === "reported");
+      .find((it) => it.hostname === former?.hostname && it.presence === "reported");
     if (survivor !== undefined)
       store.update((tx) => changeRecord(tx, slotRecords, key, { nodeId: survivor.nodeId }));
     else if (store.find("task", { by: "slot", serviceId, slot }).some(isWanted))
