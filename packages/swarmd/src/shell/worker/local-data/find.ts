@@ -61,7 +61,8 @@ export const finder: Finder = {
   },
 
   async listFiles(directory, except, signal) {
-    const script = `find . \\( -false "$@" \\) -prune -o -type f -size +0 -printf '%P\\0' | head -z -n ${listedFilesMax}`;
+    // What cannot be read may be a file too.
+    const script = `{ find . \\( -false "$@" \\) -prune -o -type f -size +0 -printf '%P\\0' || printf 'unreadable files\\0'; } | head -z -n ${listedFilesMax}`;
     const words = except.flatMap((pattern) => ["-o", "-path", `./${pattern}`]);
     const output = await runConfined({ directory, access: "ro", script, words, signal });
     return output.split("\0").filter(Boolean);
