@@ -268,6 +268,11 @@ test.each([
     "file accept db /a=own; flags accept solo /a=own replicas=2; file accept db version=2; wait 12; safe; recover new",
     { started: 7 },
   ],
+  [
+    "replicas that a restore has given separate copies keep them in another service's restore",
+    "safe; file accept db /a=anonymous replicas=2; file accept web /a=./data image=store; backup db; file yes db /a=spare; restore script db first; backup web; flags accept web /a=spare; restore no web last",
+    { saved: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -80,12 +80,14 @@ export function prepareSteps(
       .filter((it) => !isForeign(it));
     const copy = chooseCopy(copies, { place: step, kept: undefined, givenUp, freshId: ids() });
     const replaces = current !== undefined && isOnNode(current, nodeId) ? copy.replaces : "";
+    const isApart =
+      current?.record.isPerNode ||
+      restore.steps.some((it) => it.name === name && it.nodeId !== nodeId);
     const marker = toMarker({
       ...copy,
       replaces,
       isPerNode:
-        mount !== undefined &&
-        isPerNodeWriter(version.spec, mount, current?.record.isPerNode ? undefined : view),
+        mount !== undefined && isPerNodeWriter(version.spec, mount, isApart ? undefined : view),
       writer,
       serviceId: service.id,
       usedBy: replaces === copy.replaces ? restoreUser : unfinishedUser,
