@@ -50,6 +50,7 @@ import {
   storageOf,
   targetOf,
 } from "./mounted-data.ts";
+import { findMovedServer } from "./moved-server.ts";
 import { isRemoved, listOwned, type OwnedData } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
 import { createdAt, findMovedPath, listPredecessors } from "./predecessors.ts";
@@ -101,6 +102,7 @@ function compareWith(
   const found = [
     ...losses,
     ...findEmptyReplicas(service, owned, change, proposal.state),
+    ...findMovedServer(service, owned, after),
     ...findLeftCopies(service, change, proposal),
     ...findDistantData(service, filled, change, proposal),
   ];

@@ -12,6 +12,7 @@ import {
   perTaskTemplate,
 } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
+import { findStatedDirectory } from "../local-data/server-directory.ts";
 import { expandSource } from "../local-data/templated-sources.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { runsOnEachNode, slotOfService } from "../local-data/volume-mounts.ts";
@@ -81,6 +82,7 @@ function join(root: string, below: string): string {
 export function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
   const describe = (spec: ServiceSpec): unknown => [
     mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
+    findStatedDirectory(spec.task),
     spec.task.placement?.constraints,
     spec.global,
     runsOnEachNode(spec),

@@ -2,11 +2,15 @@
 
 import type { ContainerSpec, Mount, Service } from "@swarmkit/proto/types";
 import { isExcluded, toContainerPath } from "@swarmkit/spec/backups";
-import { type Binding, isSupportPath } from "@swarmkit/spec/data-model";
+import {
+  type Binding,
+  dataSetting,
+  isSupportPath,
+  listDefaultDirectories,
+} from "@swarmkit/spec/data-model";
 import { isWithin } from "@swarmkit/spec/directories";
 import { listMembers } from "@swarmkit/spec/pods";
 
-const dataSetting = /(?:^|\s)(?:PGDATA=|-D\s*|data_directory=|--datadir[=\s])["']?(\/[^\s"']*)/g;
 /** A server's logs of changes belong to its data, wherever they are. */
 const journalSetting =
   /(?:^|[\s=])(?:POSTGRES_INITDB_WALDIR=|--waldir[=\s]|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
@@ -66,19 +70,11 @@ function locateServer(service: Service): Record<"stated" | "guessed", readonly s
   const settings = [...env, ...command, ...args].join(" ");
   const read = (pattern: RegExp): readonly string[] =>
     [...settings.matchAll(pattern)].map(([, path = ""]) => toContainerPath(path));
-  // Since PostgreSQL 18, the directory is named after the major version.
-  const [version = "18"] = mounts.flatMap(
-    ({ target }) => /^\/var\/lib\/postgresql\/(\d+)(\/|$)/.exec(target)?.[1] ?? [],
-  );
-  const defaults = [
-    "/var/lib/mysql",
-    "/var/lib/postgresql/data",
-    `/var/lib/postgresql/${version}/docker`,
-  ];
   const stated = read(dataSetting);
+  const targets = mounts.map(({ target }) => target);
   return {
     stated: [...stated, ...read(journalSetting)],
-    guessed: stated.length > 0 ? [] : defaults,
+    guessed: stated.length > 0 ? [] : listDefaultDirectories(service.spec.task, targets),
   };
 }
 
