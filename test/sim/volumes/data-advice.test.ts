@@ -41,3 +41,21 @@ test("a drain warns about a job whose data is on the node", async () => {
   await world.wait(3000);
   expect(await world.ctl(`node drain ${host}`)).toContain(`job job has its data on ${host}`);
 });
+
+test("the advice for a removed global service's anonymous volume keeps its files", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const placement = { constraints: ["node.hostname==h1"] };
+  const db = { image: "store-a", deploy: { mode: "global", placement } };
+  await world.deploy({ db });
+  const files = world.write("file");
+  await world.ctl("stack rm shop");
+  const named = { ...db, volumes: ["data:/a"] };
+  const { stderr } = await world.attempt({ db: { ...named, deploy: { placement } } });
+  expect(stderr).toContain("create the service as it was, and then deploy it with global mode");
+  await world.deploy({ db });
+  await world.deploy({ db: named });
+  await world.ctl("stack rm shop");
+  await world.deploy({ db: { ...named, deploy: { placement } } });
+  expect(world.read()).toMatchObject(files);
+});

@@ -1,7 +1,7 @@
 // Finds the anonymous volumes whose files a change takes away: those that end with their task, and kept ones whose
 // successor cannot get the files.
 
-import type { Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
+import type { Mount, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
 import {
   awaitsFiles,
@@ -123,7 +123,7 @@ export function explainAnonymousLoss(
   mount: Mount,
   spec: ServiceSpec,
   { specs, state }: Proposal,
-  isRenamed: boolean,
+  { isRenamed, owner }: { readonly isRenamed: boolean; readonly owner: Service },
 ): Pick<DataChange, "reason" | "remedy"> {
   const next = findSuccessor(mount, spec);
   const isOther = next !== undefined && next.source !== "" && !isKeptMount(next);
@@ -131,6 +131,7 @@ export function explainAnonymousLoss(
   const reason = `will no longer see the files in the anonymous volume at ${describePath(...splitMark(mount.target))}`;
   const needs = [
     isRenamed && "its earlier name",
+    owner.spec.global && !spec.global && "global mode",
     !protectsData(state, spec) && `the label ${protectDataPolicy.label}=true`,
   ].filter(Boolean);
   // A rollback leaves the named volume with the files as they were then.
@@ -145,9 +146,12 @@ export function explainAnonymousLoss(
       ? `; to reuse this name, discard what it has with ${nameSome(removals)}`
       : "";
   const how = needs.length > 0 ? ` with ${needs.join(", ")} and` : "";
+  // Only a stored service says which volumes a global one has kept.
+  const isGone = owner.spec.global && state.get("service", owner.id) === undefined;
+  const first = isGone ? "create the service as it was, and then deploy it" : "deploy the service";
   return {
     reason: why === undefined ? reason : `${reason}: ${why}`,
-    remedy: `to keep them, first deploy the service${how} with a new named volume at that path, which gets the files${hasPreDeployHook(spec) ? ", and without its hook" : ""}${retry}`,
+    remedy: `to keep them, first ${first}${how} with a new named volume at that path, which gets the files${hasPreDeployHook(spec) ? ", and without its hook" : ""}${retry}`,
   };
 }
 

@@ -222,7 +222,10 @@ function findLoss(
   if (!stays && proposal.findSpecs(listSources, storageOf(mount)).some(inherits)) return undefined;
   const who = before ? name : `${name}, which replaces ${service.spec.annotations.name},`;
   const loss: Loss = isAnonymous(mount)
-    ? explainAnonymousLoss(mount, after, proposal, before === undefined)
+    ? explainAnonymousLoss(mount, after, proposal, {
+        isRenamed: before === undefined,
+        owner: service,
+      })
     : describeLoss(proposal.state, owned, after, stackOf(service) !== undefined);
   const isOnlyRisk = before === undefined || !isOnHost(mount) || loss.isOnlyRisk;
   const remedy = [loss.remedy, !mountsAt(after, slot, old) && offerOldCopy(owned, after, proposal)]

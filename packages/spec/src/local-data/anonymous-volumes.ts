@@ -195,12 +195,12 @@ export function listSlotCopies(
   { source }: Mount,
 ): readonly CopyRecord[] {
   const slots = listSlotRecords(state, spec.annotations.name).map(({ slot }) => slot);
-  return [1, ...slots].flatMap((slot) => {
-    const volume = toVolumeMount(source, true, slotOfService({ id: "", spec }, slot));
-    return listCopies(state, volume?.name ?? source).filter(
-      ({ presence }) => presence !== "missing",
-    );
-  });
+  const names = [1, ...slots].map(
+    (slot) => toVolumeMount(source, true, slotOfService({ id: "", spec }, slot))?.name ?? source,
+  );
+  return [...new Set(names)]
+    .flatMap((name) => listCopies(state, name))
+    .filter(({ presence }) => presence !== "missing");
 }
 
 /** Returns the nodes that may have the service's data. */
