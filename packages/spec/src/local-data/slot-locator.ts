@@ -25,6 +25,14 @@ export function listSlotRecords(state: SwarmState, serviceName: string): readonl
   return [...listRecords(state, slotRecords, `${serviceName}.`).values()];
 }
 
+export function findSlotRecord(
+  state: SwarmState,
+  serviceName: string,
+  slot: number,
+): SlotRecord | undefined {
+  return findRecord(state, slotRecords, slotKey(serviceName, slot));
+}
+
 /** Returns the slots that have a task or, if none has, those that have had data. */
 export function listSlots(state: SwarmState, service: Service): readonly number[] {
   const tasks = state.find("task", { by: "service", serviceId: service.id }).filter(isWanted);

@@ -2,12 +2,12 @@
 // replica stays the same.
 
 import type { Node, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { findRecord, type SwarmState } from "../swarm-state.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import { expandTemplate, isTemplate } from "../template/expand-template.ts";
 import { type DirectoryRecord, hostPathOf, isDataPath, isOnOwnDisk } from "./directories.ts";
 import { findDirectory, findNodeOf } from "./directory-locator.ts";
 import { withMounts } from "./kept-mounts.ts";
-import { slotKey, slotRecords } from "./records.ts";
+import { findSlotRecord } from "./slot-locator.ts";
 import { runsOnEachNode, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 /** What a template can name besides the spec and the slot. */
@@ -97,6 +97,6 @@ export function findExpandedDirectory(
   const all = listExpansions(state, source, user)
     .flatMap((path) => findDirectory(state, user, path) ?? [])
     .filter((it) => it.isWritable && isOnOwnDisk(it));
-  const last = findRecord(state, slotRecords, slotKey(all[0]?.service ?? "", user.slot));
+  const last = findSlotRecord(state, all[0]?.service ?? "", user.slot);
   return all.find((it) => findNodeOf(state, it)?.id === last?.nodeId) ?? all[0];
 }
