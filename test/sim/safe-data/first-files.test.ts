@@ -26,3 +26,20 @@ test.each([
   expect((await world.run({ line: "service ls" })).stdout).toContain("1/1");
   expect(to.read(source)).toEqual(files);
 });
+
+test.each([0, 1000, 3000, 6000])("a move %d ms later succeeds only if it runs", async (ms) => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  for (const step of ["safe", "flush", "flags accept solo /c=/srv/files host=h1", "wait 6"])
+    await scenario.do(step);
+  const swap = "--constraint-rm node.hostname==h1 --constraint-add node.hostname==h2";
+  await world.run({ line: `service update solo ${swap}` });
+  await world.wait(ms);
+  const [from, to] = world.hosts.map(({ node }) => node);
+  to.write("/srv/files", from.read("/srv/files") ?? {});
+  const { exitCode, stderr } = await world.run({ line: "service move solo.1 h2 --no-copy" });
+  expect(exitCode, stderr).toBe(0);
+  expect((await world.run({ line: "service ps solo" })).stdout).toMatch(/RUNNING +RUNNING .* h2/);
+  await world.wait(20_000);
+  expect((await world.run({ line: "service ls" })).stdout).toContain("1/1");
+});

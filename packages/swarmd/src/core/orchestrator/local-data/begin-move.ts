@@ -25,7 +25,7 @@ import { checkChoice, chooseTargetCopies } from "./move-records.ts";
 /** Returns no changes while the move has to wait. */
 export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRecord> {
   const { transaction, restarts, service } = world;
-  const [{ nodeId: runsOn = "" } = {}] =
+  const [{ nodeId: runsOn = "", status } = {}] =
     listMembers(transaction, service, request)[0]?.wanted ?? [];
   const { sourceId: dataNodeId = runsOn, doubt } = findSource(world, request);
   // A drain's move keeps the drained node as its source, because the drain recognizes its failed moves by that.
@@ -38,12 +38,15 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   const held = request.error || (holder && describeHolder(holder));
   const refusal = held ?? (request.skipsCopy ? checkChoice(world, request) : undefined);
   if (refusal !== undefined) return { phase: "failed", sourceId, error: refusal };
-  if (request.skipsCopy && runsOn === request.targetId && runsOn !== "") {
+  const isRunning = status?.state === "RUNNING";
+  // A task that has only been assigned to the target would be followed by one that waits for the source.
+  const hasArrived = runsOn === request.targetId && (isRunning || ["", runsOn].includes(sourceId));
+  if (request.skipsCopy && hasArrived && runsOn !== "") {
     const node = transaction.get("node", runsOn);
     if (node?.spec.availability === "DRAIN")
       return { phase: "failed", sourceId, error: `${hostOf(node)} is drained` };
     chooseTargetCopies(world, { ...request, taskId: restarts.newTaskId() });
-    return { phase: "done", sourceId };
+    return { phase: "done", sourceId, error: isRunning ? "" : "the task has yet to start there" };
   }
   // A drain's move is complete once neither the task nor any of its volumes is on the source.
   if (request.isDrain && ![sourceId, ""].includes(runsOn) && group?.volumes.length === 0)
