@@ -194,7 +194,12 @@ export function isEarlierDirectory(record: DirectoryRecord, found: string): bool
   return isOtherDirectory(record, found) && bornAt(found) < bornAt(record.identity);
 }
 
-export function explainOtherDirectory({ hostname, identity, isFile, path }: DirectoryRecord): {
+export function explainOtherDirectory({
+  hostname,
+  identity,
+  isFile,
+  path,
+}: Pick<DirectoryRecord, "hostname" | "identity" | "isFile" | "path">): {
   readonly why: string;
   readonly remedy: string;
 } {

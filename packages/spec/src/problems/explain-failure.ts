@@ -4,6 +4,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { isGatewayTask } from "../gateway/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
+import { explainOtherDirectory } from "../local-data/directories.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { backOffOf } from "../releases/index.ts";
 import { stackLabel } from "../stack/labels.ts";
@@ -303,6 +304,21 @@ export function adviseAfter(task: Task): string {
   return (known ?? usual)
     .replace("TASK", id)
     .replace("UPDATE", `swarmctl service update ${serviceAnnotations.name}`);
+}
+
+/** Returns the remedy if the node has rejected the task because its data is replaced, missing or emptied. */
+export function adviseOnHostData(task: Task): string | undefined {
+  const words = lastWords(task);
+  const [, kind, path] =
+    /^bind source path is .*?not the (file|directory) [^:]*: (.+)/.exec(words) ?? [];
+  if (path !== undefined) {
+    const place = { hostname: task.nodeId, identity: "", isFile: kind === "file", path };
+    return explainOtherDirectory(place).remedy;
+  }
+  const isLost =
+    wireTexts.dataEmptied.parse(words) !== undefined ||
+    words.includes("bind source path does not exist");
+  return isLost ? adviseAfter(task) : undefined;
 }
 
 function adviseOnMember(task: Task, isStep: boolean, name: string): string {

@@ -14,6 +14,7 @@ export {
 } from "./explain-data.ts";
 export {
   adviseAfter,
+  adviseOnHostData,
   describeLoop,
   type Failures,
   findFailures,

@@ -60,7 +60,7 @@ export async function awaitServices(
       const task = watched.progress.instances?.failed[0];
       if (task !== undefined) await showLastLines(context, task);
     }
-    throw endOf(verdict, watched.name, context.timeoutMs);
+    throw endOf(verdict, watched.name, context.timeoutMs, { tasks: watched.view?.tasks });
   } catch (error) {
     throw explainInterruptedWait(error, names[0]);
   }

@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { toDuration } from "@swarmkit/spec";
 import { formatDuration } from "@swarmkit/spec/parse";
-import { suggestSetting } from "@swarmkit/spec/problems";
+import { adviseOnHostData, suggestSetting } from "@swarmkit/spec/problems";
 import { findHookObstacle } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
@@ -16,6 +16,8 @@ interface Advice {
   /** Set if the service is part of a stack's release, which only a rollback of the stack undoes completely. */
   readonly stack?: string | undefined;
   readonly lastCrash?: Task | undefined;
+  /** The verdict may quote the error of one of these. */
+  readonly tasks?: readonly Task[] | undefined;
 }
 
 /** Builds the error for a failed wait. */
@@ -23,7 +25,7 @@ export function endOf(
   verdict: Exclude<Verdict, { kind: "done" }>,
   name: string,
   timeoutMs: number | undefined,
-  { update = `'swarmctl service update ${name}'`, stack, lastCrash }: Advice = {},
+  { update = `'swarmctl service update ${name}'`, stack, lastCrash, tasks = [] }: Advice = {},
 ): CliError {
   const stackWays =
     stack === undefined
@@ -32,7 +34,15 @@ export function endOf(
   const orBack = (remedy: string): string => [remedy, ...stackWays].join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   const setting = lastCrash && suggestSetting(lastCrash);
-  const advise = (remedy: string): string => (setting ? `${setting}; ${remedy}` : remedy);
+  const quoted = "why" in verdict ? verdict.why : "";
+  const cause = tasks.findLast(({ status: { err } }) => err !== "" && quoted.includes(err));
+  const onHost = cause && adviseOnHostData(cause);
+  const advise = (remedy: string): string => {
+    if (onHost === undefined) return setting ? `${setting}; ${remedy}` : remedy;
+    // Only a path that is missing may be a mistake in the service.
+    const orFix = quoted.includes("does not exist") ? `; if the path is wrong, ${remedy}` : "";
+    return `${onHost}; then repeat this command${orFix}`;
+  };
   const error = (kind: ErrorKind, outcome: string, why: string, remedy: string): CliError =>
     new CliError(kind, { what: `service ${name} ${outcome}`, why, remedy: advise(remedy) });
   switch (verdict.kind) {

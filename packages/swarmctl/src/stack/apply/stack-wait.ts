@@ -77,6 +77,7 @@ export class StackWait {
         update: "'swarmctl stack deploy'",
         stack: isUpdateSuspect ? this.#stack : undefined,
         lastCrash,
+        tasks: failure.watched.view?.tasks,
       });
       if (!isTolerated(name) || error.kind !== "not-converged") {
         if (hasHookFailed(failure.verdict)) await showHookLog(this.#context, failure.watched.id);
