@@ -48,7 +48,7 @@ export interface LocalFiles {
   unpack(archive: Bytes, destination: string, layout: ArchiveLayout): Promise<void>;
   listTree(root: string, filesMax: number): Promise<Tree>;
   /** False only if the path is missing or an empty directory. */
-  hasFiles(path: string): Promise<boolean>;
+  hasFiles(path: string, ignoredNames?: readonly string[]): Promise<boolean>;
 }
 
 export const localFiles: LocalFiles = {
@@ -56,9 +56,9 @@ export const localFiles: LocalFiles = {
   pack,
   unpack,
   listTree: isWindows ? listWindowsTree : listTree,
-  hasFiles: (path) =>
+  hasFiles: (path, ignoredNames = []) =>
     readdir(path).then(
-      (names) => names.length > 0,
+      (names) => names.some((it) => !ignoredNames.includes(it)),
       ({ code }) => code !== "ENOENT",
     ),
 };

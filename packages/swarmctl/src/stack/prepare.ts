@@ -190,14 +190,14 @@ async function prepareStack(
     (it) => it !== "outdated-directory" || !placed.confirmsCopies,
   );
   const files = adoption && (await reviewOwnFiles(context, adoption, prepared.plan));
-  const risks = [...(prepared.risks ?? []), ...(files?.risks ?? [])];
+  const risks = [prepared, placed, files].flatMap((it) => it?.risks ?? []);
   return { ...prepared, acceptedCodes, adoption, ownFiles: files, recordHome, risks };
 }
 
 interface LoadedStack
   extends Pick<StackFiles, "compose" | "loaded">,
     Pick<PlanInput, "data" | "profiles" | "stack">,
-    Pick<PlacedStack, "confirmsCopies" | "home" | "recordHome"> {
+    Pick<PlacedStack, "confirmsCopies" | "home" | "recordHome" | "risks"> {
   readonly adoption: Adoption | undefined;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];

@@ -23,7 +23,11 @@ export function fakeLocalFiles(files: Map<string, Uint8Array>): LocalFiles {
   return {
     readArchive: async (path) => read(path),
     pack: async (path) => read(path),
-    hasFiles: async (root) => [...files.keys()].some((path) => `${path}/`.startsWith(`${root}/`)),
+    hasFiles: async (root, ignoredNames = []) =>
+      [...files.keys()].some(
+        (path) =>
+          `${path}/`.startsWith(`${root}/`) && !ignoredNames.includes(path.slice(root.length + 1)),
+      ),
     listTree: async (root) => {
       const below = [...files].filter(([path]) => path === root || path.startsWith(`${root}/`));
       const listed = below.map(([path, { length }]) => ({

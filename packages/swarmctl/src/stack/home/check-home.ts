@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { nameRisk } from "@swarmkit/spec/admission";
 import type { Problems } from "@swarmkit/spec/compose";
 import { findOutdatedHosts } from "@swarmkit/spec/data-model";
 import {
@@ -19,12 +20,14 @@ import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
+import type { Risk } from "../../operations/risks.ts";
 import { wasUploaded } from "../load/upload-binds.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, ofStack } from "../present.ts";
-import { checkIdentity, isRenamed } from "./check-identity.ts";
+import { checkUnseenFiles, hasOwnFiles, isProtectedData } from "./check-checkout.ts";
+import { checkIdentity, findWritten, isRenamed } from "./check-identity.ts";
 import { findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
-import { type Destination, type RelativeMount, resolveIn } from "./relative-mounts.ts";
+import { type Destination, nameMount, type RelativeMount, resolveIn } from "./relative-mounts.ts";
 
 interface HomeChange {
   readonly before: StackHome;
@@ -33,13 +36,14 @@ interface HomeChange {
   readonly isForced: boolean;
 }
 
-/** Returns the copies that --lenient confirms. */
+/** `doubtful` has the copies that --lenient confirms. */
 export async function checkHome(
   context: CommandContext,
   change: HomeChange,
   facts: HomeFacts,
   problems: Problems,
-): Promise<readonly Destination[]> {
+): Promise<{ readonly doubtful: readonly Destination[]; readonly risks: readonly Risk[] }> {
+  const risks: Risk[] = [];
   const doubtful: Destination[] = [];
   const { home, isForced } = change;
   const { present, relative, stack } = facts;
@@ -89,11 +93,16 @@ export async function checkHome(
         checkSpread(destination, facts, problems) ?? checkCopy(destination, path, facts, problems);
       const named = nodes.filter((it) => hosts?.includes(toHostName(it).hostname));
       if (hosts) doubtful.push({ ...destination, nodes: named });
-      else await checkFiles(context, destination, facts, problems);
+      else risks.push(...(await checkFiles(context, destination, facts, problems)));
+      // The files of an earlier home have been left on purpose.
+      const isLeft =
+        home.movedPaths.has(mount.path) || findOutdatedHosts(facts.state, path, stack).size > 0;
+      if (!isLeft && facts.data.some(({ name }) => name === path))
+        await checkUnseenFiles(context, destination, facts, problems);
       await checkIdentity(context, destination, facts, problems);
     }
   }
-  return doubtful.filter(({ nodes }) => nodes.length > 0);
+  return { doubtful: doubtful.filter(({ nodes }) => nodes.length > 0), risks };
 }
 
 /**
@@ -166,7 +175,7 @@ async function checkFiles(
   { mount, nodes, path }: Destination,
   facts: HomeFacts,
   problems: Problems,
-): Promise<void> {
+): Promise<readonly Risk[]> {
   const { data, self, stack, state } = facts;
   const had = data.filter((it) => it.name === path);
   const hasIt = (node: Node): boolean => had.some(({ nodeId }) => nodeId === node.id);
@@ -174,18 +183,18 @@ async function checkFiles(
   const leavesData = last !== undefined && !nodes.some(hasIt);
   // Replicas follow data that has moved, and this host's files may be the outdated ones.
   const hasMoved = findOutdatedHosts(state, path, stack).size > 0;
-  if (hasMoved && last && !leavesData && fitsOnOneNode(mount.owner.spec)) return;
+  if (hasMoved && last && !leavesData && fitsOnOneNode(mount.owner.spec)) return [];
   const isSource = (node: Node): boolean => !leavesData && node === self && path === mount.path;
   const others = nodes.filter((node) => !hasIt(node) && !isSource(node));
-  if (others.length === 0) return;
-  if (!leavesData && !(await (await context.openLocalFiles()).hasFiles(mount.path))) return;
+  if (others.length === 0) return [];
+  if (!leavesData && !(await hasOwnFiles(context, mount, facts))) return [];
   const answers = await Promise.all(others.map((node) => inspectPath(context, node, path)));
   // A node that cannot answer is mentioned once, when the path is new.
   const lacking = others.filter(
     (_, at) => !(answers[at]?.hasFiles ?? (had.length > 0 && !leavesData)),
   );
   const [first] = lacking.map(nodeName);
-  if (first === undefined) return;
+  if (first === undefined) return [];
   const isCertain = answers.some((it) => it?.hasFiles === false);
   const origin = leavesData ? path : mount.path;
   const copy = formatCopy(origin, first, path);
@@ -193,12 +202,20 @@ async function checkFiles(
     had.length === 0 && path !== mount.path
       ? `if the Compose file has moved, name its directory with --home ${first}:DIRECTORY; otherwise `
       : "";
-  const isFatal = isCertain && lacking.length === nodes.length && isPlainlyRelative(mount);
+  const isLacking = isCertain && lacking.length === nodes.length;
+  if (isLacking && had.length === 0 && isProtectedData(mount, facts)) {
+    const { name } = mount.owner;
+    const reason = `service ${name} will not see the files in this checkout's ${mount.written}, because ${path} on ${first} starts empty`;
+    const remedy = `if a server has the project's files, add --home NODE:DIRECTORY; otherwise copy them while nothing writes to them: ${copy}`;
+    return [{ risk: nameRisk("drop", name, mount.target), reason, remedy }];
+  }
+  const isFatal = isLacking && isPlainlyRelative(mount);
   problems[isFatal ? "cannot" : "warn"](mount.place, {
     what: `${nameMount(mount)} ${isCertain ? "has no files" : "may be missing"} on ${nameSome(lacking.map(nodeName))}`,
     why: `the service mounts ${path} there, and the files are on ${leavesData ? nodeName(last) : "this host"}`,
     remedy: `${hint}${offerUpload(mount)}copy them while nothing writes to them: ${copy}${isFatal ? "; --lenient deploys without them" : ""}`,
   });
+  return [];
 }
 
 /** Keeps owners and modes, and refuses a target with files, which would mix with the copied ones. */
@@ -237,20 +254,29 @@ async function checkMove(
   const source = findLastNode(facts, mount, from) ?? findHost(present.nodes, before);
   const origin = source ? nodeName(source) : before.hostname;
   const copy = `copy the files from ${origin}: ${formatCopy(from, home.hostname, to)}`;
-  if (isWritten) {
-    const remedy = `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${copy}`;
+  const found = target && (await inspectPath(context, target, to));
+  const left = source && (await inspectPath(context, source, from));
+  // A directory that has had files may only lack its disk.
+  const isUnused =
+    source && left?.hasFiles === false && !findWritten(facts, source, from)?.identity;
+  const stay = `the present ones stay in ${from} on ${origin}`;
+  // Only another path changes the spec, and so replaces the task.
+  if (isWritten && !(isUnused && found?.hasFiles && from !== to)) {
+    const again = found?.hasFiles
+      ? `repeat this command, which uses the files that are already in ${to}; ${stay}`
+      : "repeat this command";
+    const remedy = `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${found?.hasFiles || isUnused ? again : copy}`;
     problems.refuse(mount.place, { what, why: `a task is writing to ${from}`, remedy });
     return true;
   }
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return false;
   if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
-  const found = target && (await inspectPath(context, target, to));
-  const left = source && (await inspectPath(context, source, from));
+  if (isUnused && found?.hasFiles) return true;
   if (found?.hasFiles)
     problems.warn(mount.place, {
       what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,
       why: `they have not been compared with the current ones in ${from} on ${origin}`,
-      remedy: `unless you have just copied them, remove the stack, move them away, and ${copy}`,
+      remedy: `unless you have just copied them, compare the two; ${stay}`,
     });
   else if (found?.pathType !== "directory" || left?.pathType !== "directory" || left.hasFiles)
     problems.cannot(mount.place, {
@@ -268,10 +294,6 @@ function findLastNode(facts: HomeFacts, { owner }: RelativeMount, path: string):
 
 function mountsPath({ spec }: Task, path: string): boolean {
   return spec.container?.mounts.some((it) => hostPathOf(it) === path) === true;
-}
-
-function nameMount({ part, written }: RelativeMount): string {
-  return `services.${part.key}.volumes: ${written}`;
 }
 
 /** False for a device and for a path that starts with a variable. Those deploy without --lenient. */

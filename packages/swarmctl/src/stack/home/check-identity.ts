@@ -63,7 +63,11 @@ export async function isRenamed(
   return (await isAt(to)) && !(await isAt(from));
 }
 
-function findWritten({ state }: HomeFacts, node: Node, path: string): DirectoryRecord | undefined {
+export function findWritten(
+  { state }: HomeFacts,
+  node: Node,
+  path: string,
+): DirectoryRecord | undefined {
   return listDirectories(state, path).find(
     (it) => it.isWritable && isOnOwnDisk(it) && findNodeOf(state, it)?.id === node.id,
   );

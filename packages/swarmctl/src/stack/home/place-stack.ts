@@ -15,8 +15,10 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
+import type { Risk } from "../../operations/risks.ts";
 import type { StackFiles } from "../load/load-files.ts";
 import { loadPresent, nameOf, ofStack } from "../present.ts";
+import { describeEmptyStart } from "./check-checkout.ts";
 import { checkHome } from "./check-home.ts";
 import {
   chooseNode,
@@ -59,6 +61,7 @@ export interface PlacedStack {
   readonly home: Readonly<Record<string, string>>;
   /** Says where the home is, unless it is known to be this checkout. */
   readonly note: string;
+  readonly risks?: readonly Risk[];
   /** Whether `recordHome` confirms outdated copies. */
   readonly confirmsCopies?: boolean;
   /** Must be called under the deployment lease, before any service is written. */
@@ -106,13 +109,16 @@ export async function placeStack(
   );
   const change = { before, home, isForced: forced !== undefined };
   await checkTwin(context, home, facts, problems);
-  const doubtful = await checkHome(context, change, facts, problems);
+  const { doubtful, risks } = await checkHome(context, change, facts, problems);
   const isHere = facts.self === node && home.directory === local.directory;
   const isNews = !isHere || old === undefined || forced !== undefined;
+  const isNew = !isHere && old === undefined && risks.length === 0;
+  const empty = isNew ? await describeEmptyStart(context, home, facts) : "";
   return {
     stack: { ...stack, services },
+    risks,
     home: homeRecords.toLabels(home),
-    note: isNews ? describeHome(home, services, relative.length > 0, isHere) : "",
+    note: isNews ? describeHome(home, services, relative.length > 0, isHere) + empty : "",
     confirmsCopies: doubtful.length > 0,
     recordHome: async () => {
       const written = replaceHome(context, stack.name, stored, home).catch(

@@ -24,6 +24,10 @@ export function mountsOf({ spec }: Pick<StackService, "spec">): readonly Mount[]
   return (spec.task?.container?.mounts ?? []).map((it) => getCodec("Mount").create(it));
 }
 
+export function nameMount({ part, written }: RelativeMount): string {
+  return `services.${part.key}.volumes: ${written}`;
+}
+
 export function findLocalRoots({ environment }: CommandContext, { loaded }: StackFiles): Roots {
   return {
     directory: loaded.folder,

@@ -1,0 +1,79 @@
+// Says when protected data is not the checkout's own, because a user may expect the files that the project has had so far.
+
+import type { Problems } from "@swarmkit/spec/compose";
+import { roleOf } from "@swarmkit/spec/data-model";
+import { protectDataRow, readSetting } from "@swarmkit/spec/defaults";
+import { findHost, isSameDirectory, type StackHome, toHostName } from "@swarmkit/spec/directories";
+import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
+import { toStringMap } from "@swarmkit/spec/records";
+import { nodeName } from "../../format/names.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { inspectPath } from "../../operations/local-data/volume-index.ts";
+import type { HomeFacts } from "./choose-home.ts";
+import { type Destination, nameMount, type RelativeMount, resolveIn } from "./relative-mounts.ts";
+
+/** These only keep a directory in version control. */
+const placeholders = [".DS_Store", ".gitignore", ".gitkeep", ".keep"];
+
+export function isProtectedData(mount: RelativeMount, { present }: HomeFacts): boolean {
+  const labeled = { annotations: { labels: toStringMap(mount.owner.spec.annotations?.labels) } };
+  if (mount.isReadOnly || roleOf(labeled, mount) === "scratch") return false;
+  return readSetting(protectDataRow, labeled, present.cluster);
+}
+
+export async function hasOwnFiles(
+  context: CommandContext,
+  mount: RelativeMount,
+  facts: HomeFacts,
+): Promise<boolean> {
+  const ignored = isProtectedData(mount, facts) ? placeholders : [];
+  return await (await context.openLocalFiles()).hasFiles(mount.path, ignored);
+}
+
+/** For a new home that is not the checkout. */
+export async function describeEmptyStart(
+  context: CommandContext,
+  home: StackHome,
+  facts: HomeFacts,
+): Promise<string> {
+  const node = findHost(facts.present.nodes, home);
+  if (node === undefined) return "";
+  const empty = new Set<string>();
+  for (const mount of facts.relative.filter((it) => isProtectedData(it, facts))) {
+    const path = resolveIn(home, mount);
+    if (home.exempt.includes(mount.owner.name) || facts.data.some(({ name }) => name === path))
+      continue;
+    const found = await inspectPath(context, node, path);
+    if (found && (!found.hasFiles || found.isBare)) empty.add(mount.written);
+  }
+  if (empty.size === 0) return "";
+  return `Note: ${nameSome([...empty])} ${empty.size === 1 ? "starts" : "start"} empty on ${home.hostname}. If the project has run on a server, use its files with --home NODE:DIRECTORY\n`;
+}
+
+/** A checkout on a node may be where the project has run before it got its home. */
+export async function checkUnseenFiles(
+  context: CommandContext,
+  { mount, nodes, path }: Destination,
+  facts: HomeFacts,
+  problems: Problems,
+): Promise<void> {
+  const { local, self, stack } = facts;
+  const [node] = nodes;
+  if (!self || !node || nodes.length > 1 || (node === self && path === mount.path)) return;
+  if (!isProtectedData(mount, facts) || !(await hasOwnFiles(context, mount, facts))) return;
+  const [own, used] = await Promise.all([
+    inspectPath(context, self, mount.path),
+    inspectPath(context, node, path),
+  ]);
+  // A link or a share can lead to the same files.
+  if (node === self && isSameDirectory(own?.identity ?? "", used?.identity ?? "")) return;
+  if (path === mount.path && own?.isLocal === false && used?.isLocal === false) return;
+  const home = formatShellLine(["--home", `${toHostName(self).hostname}:${local.directory}`]);
+  const isEmpty = used?.hasFiles === false;
+  const isOneStep = isEmpty && path !== mount.path;
+  problems.warn(mount.place, {
+    what: `${nameMount(mount)} has files in this checkout that the service does not see`,
+    why: `it mounts ${path} on ${nodeName(node)}${isEmpty ? ", which is empty" : ""}`,
+    remedy: `to use this checkout's files instead, ${isOneStep ? "" : `run 'swarmctl stack rm ${stack}', which keeps the data, and then `}deploy with ${home}`,
+  });
+}
