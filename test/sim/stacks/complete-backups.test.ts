@@ -44,9 +44,18 @@ test.each([[{}], [safe]])(
 );
 
 test("the status names a temporary directory that no backup has", async () => {
-  const hosts = await start(["/var/cache/up:/up", "a:/a"], { ...live, ...safe }, ["shop_a"]);
+  const hosts = await start(["/var/log/up:/up", "a:/a"], { ...live, ...safe }, ["shop_a"]);
   await hosts.backUp();
-  expect(await hosts.ctl("backup status")).toContain("temporary directories: /var/cache/up");
+  expect(await hosts.ctl("backup status")).toContain("temporary directories: /var/log/up");
+  expect(await hosts.ctl("backup run shop_app")).toContain("behind: /var/log/up (shop_app)");
+});
+
+test.each(["/var/tmp/up", "/var/cache/up"])("only protection makes %s data", async (path) => {
+  for (const more of [{}, safe]) {
+    const hosts = await start([`${path}:/up`, "a:/a"], { ...live, ...more }, [path, "shop_a"]);
+    expect(await hosts.ctl("backup run shop_app")).not.toContain("scratch");
+    expect(listSources(hosts)).toEqual(more === safe ? [path, "shop_a"] : ["shop_a"]);
+  }
 });
 
 test("a recovery names an excluded path, whose earlier backup can still be restored", async () => {

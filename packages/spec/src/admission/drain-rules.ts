@@ -105,7 +105,9 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
       reason: `${name} needs directory ${home.directory} on ${nodeName(node)}, so it stops until the node is active again`,
     };
   if (spec?.replicated === undefined) return undefined;
-  const paths = listWrittenPaths(task.spec).filter((it) => !isScratchPath(it));
+  const paths = listWrittenPaths(task.spec).filter(
+    (it) => !isScratchPath(it, protectsData(state, spec)),
+  );
   const need =
     paths.length > 0 &&
     `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;

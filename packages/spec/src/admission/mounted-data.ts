@@ -3,14 +3,9 @@
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
-import { isProjectPath, listDirectories } from "../local-data/directory-locator.ts";
+import { isTemporaryPath, listDirectories } from "../local-data/directory-locator.ts";
 import { listLaterData } from "../local-data/later-data.ts";
-import {
-  isLocalVolume,
-  isScratchPath,
-  isSystemPath,
-  perTaskTemplate,
-} from "../local-data/local-volumes.ts";
+import { isLocalVolume, isSystemPath, perTaskTemplate } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { findStatedDirectory } from "../local-data/server-directory.ts";
 import { expandSource } from "../local-data/templated-sources.ts";
@@ -126,7 +121,7 @@ export function listNamedMounts(state: SwarmState, spec: ServiceSpec): readonly 
     const path = hostPathOf(mount);
     if (path === "") return mount.source !== "";
     const user = slotOfService({ id: "", spec }, 1);
-    return !isSystemPath(path) && (!isScratchPath(path) || isProjectPath(state, user, path));
+    return !isSystemPath(path) && !isTemporaryPath(state, user, path);
   });
 }
 

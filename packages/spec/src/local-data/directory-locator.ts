@@ -27,7 +27,7 @@ import {
   toHostName,
 } from "./directories.ts";
 import { isScratchPath } from "./local-volumes.ts";
-import { findLabels, protectsPlace } from "./protection.ts";
+import { findLabels, protectsData, protectsPlace } from "./protection.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 export type DirectoryUser = VolumeUser & Partial<Pick<Task, "nodeId">>;
@@ -61,13 +61,20 @@ export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): rea
     findStackHome(state, user)?.paths.includes(hostPathOf(read)) ||
     (isLasting && protectsPlace(state, findLabels(state, user)));
   return mounts
-    .filter((it) => !isScratchPath(hostPathOf(it)) || isProjectPath(state, user, hostPathOf(it)))
+    .filter((it) => !isTemporaryPath(state, user, hostPathOf(it)))
     .filter((it) => !it.readonly || isRecorded(it));
 }
 
 export function isProjectPath(state: SwarmState, user: DirectoryUser, path: string): boolean {
   const home = findHome(state, findServiceAndStack(state, user).stack);
   return home?.relativePaths.includes(path) === true;
+}
+
+/** Whether the path is scratch space without a mark. A project's own directory never is. */
+export function isTemporaryPath(state: SwarmState, user: DirectoryUser, path: string): boolean {
+  // Most paths need no look at the state.
+  if (!isScratchPath(path, false) || isProjectPath(state, user, path)) return false;
+  return isScratchPath(path, protectsData(state, findLabels(state, user)));
 }
 
 export function toPathPrefix(path: string): string {

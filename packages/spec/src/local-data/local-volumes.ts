@@ -57,8 +57,9 @@ export function isSystemPath(path: string): boolean {
   return systemPaths.some((it) => it.test(path));
 }
 
-/** Hosts clean these directories, so by default no task waits for what it has written there. */
-export function isScratchPath(path: string): boolean {
+/** Hosts clean these directories, so no task waits for what it has written there. Protection covers those that outlast a boot, except logs. */
+export function isScratchPath(path: string, isProtected: boolean): boolean {
+  if (isProtected && /^\/var\/(cache|tmp)\/[^/]/.test(path)) return false;
   return /^\/(tmp|var\/(cache|log|tmp))(\/|$)/.test(path);
 }
 
@@ -88,18 +89,24 @@ export function isTemplated(name: string): boolean {
   return name.includes("{{");
 }
 
-function isLocalData(mount: Mount): boolean {
-  return isWritableBind(mount) ? !isScratchPath(mount.source) : isWrittenVolume(mount);
+function isLocalData(mount: Mount, isProtected: boolean): boolean {
+  return isWritableBind(mount) ? !isScratchPath(mount.source, isProtected) : isWrittenVolume(mount);
 }
 
-export function writesLocalData({ container }: Pick<TaskSpec, "container">): boolean {
-  return container?.mounts.some(isLocalData) === true;
+export function writesLocalData(
+  { container }: Pick<TaskSpec, "container">,
+  isProtected = false,
+): boolean {
+  return container?.mounts.some((it) => isLocalData(it, isProtected)) === true;
 }
 
 /** Returns the mounts through which the service writes data on its host, without its scratch space. */
-export function listDataMounts(spec: Pick<ServiceSpec, "annotations" | "task">): readonly Mount[] {
+export function listDataMounts(
+  spec: Pick<ServiceSpec, "annotations" | "task">,
+  isProtected = false,
+): readonly Mount[] {
   const mounts = spec.task.container?.mounts ?? [];
-  return mounts.filter((it) => isLocalData(it) && roleOf(spec, it) !== "scratch");
+  return mounts.filter((it) => isLocalData(it, isProtected) && roleOf(spec, it) !== "scratch");
 }
 
 /** The service's own policy decides, then the protection of its data, its backup schedule, and the swarm's default. */
@@ -107,9 +114,10 @@ export function hasStickyVolumes(spec: ServiceSpec, cluster?: ClusterSpec): bool
   if (spec.replicated === undefined) return false;
   if (readLabel(spec.annotations.labels, stickyVolumesPolicy.label))
     return readPolicy(stickyVolumesPolicy, spec);
-  const mounts = listDataMounts(spec);
+  const isProtected = readSetting(protectDataRow, spec, cluster);
+  const mounts = listDataMounts(spec, isProtected);
   if (mounts.length === 0) return false;
-  if (readSetting(protectDataRow, spec, cluster) || isPolicySet(backupPolicy, spec)) return true;
+  if (isProtected || isPolicySet(backupPolicy, spec)) return true;
   if (cluster === undefined) return false;
   return mounts.some(isLocalVolume) && readPolicy(defaultStickyVolumesPolicy, cluster);
 }

@@ -39,6 +39,7 @@ export {
   findStackHome,
   isLeftOver,
   isProjectPath,
+  isTemporaryPath,
   listDirectories,
   listDirectoryCopies,
   listDirectoryMounts,
@@ -83,7 +84,7 @@ export {
 export { describeDoubt, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
 export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
-export { findRole } from "./roles.ts";
+export { findRole, listAssumedScratch } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export { dataSetting, listDefaultDirectories } from "./server-directory.ts";
 export {

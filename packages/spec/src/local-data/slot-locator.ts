@@ -76,7 +76,7 @@ export function awaitsSlotNode(state: SwarmState, service: Service, slot: number
   if (record === undefined || !isStickyByProtection(state, spec)) return isSticky(state, service);
   return (
     usesVolumesOf(spec, record) ||
-    listDataMounts(spec).some((it) => it.type === "BIND" && isTemplated(it.source))
+    listDataMounts(spec, true).some((it) => it.type === "BIND" && isTemplated(it.source))
   );
 }
 
@@ -101,6 +101,6 @@ export function hasSoleWriter(state: SwarmState, service: Service): boolean {
   return listVersions(state, service).some(({ spec }) => {
     if (spec.task.container?.mounts.some(isKeptMount)) return true;
     if (!isStickyByProtection(state, spec)) return hasStickyVolumes(spec, findCluster(state)?.spec);
-    return listDataMounts(spec).some((it) => roleOf(spec, it) !== "shared");
+    return listDataMounts(spec, true).some((it) => roleOf(spec, it) !== "shared");
   });
 }

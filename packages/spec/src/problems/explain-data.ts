@@ -248,7 +248,8 @@ export function explainKeptTask(
         remedy: `if the node will not come back, ${adviseOnMove(task, true)}`,
       },
     ];
-  if (!isDelayed && listDataMounts(service.spec).length === 0) return [];
+  const isProtected = readLabel(task.annotations.labels, taskMarkers.keepsVolumes) !== undefined;
+  if (!isDelayed && listDataMounts(service.spec, isProtected).length === 0) return [];
   const isStated = readPolicy(stickyVolumesPolicy, service.spec);
   const hasFlag = isDelayed && (isStated || !hasStickyVolumes(service.spec));
   const flag = isStated ? "--sticky-volumes" : "--replace-after";

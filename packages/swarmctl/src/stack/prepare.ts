@@ -14,7 +14,11 @@ import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { reviewOwnFiles } from "./adopt/own-files.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
-import { describeRunVolumes, describeWaits } from "./check/describe-waits.ts";
+import {
+  describeAssumedScratch,
+  describeRunVolumes,
+  describeWaits,
+} from "./check/describe-waits.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
@@ -183,6 +187,7 @@ async function prepareStack(
       describePorts(prepared.plan) +
         describeRestarts(prepared.plan) +
         describeWaits(prepared.plan, present.cluster) +
+        describeAssumedScratch(prepared.plan, present.cluster, placed.projectPaths) +
         describeRunVolumes(prepared.plan, present.cluster),
     );
   // With this code, the leader would confirm every copy that a service can reach, named or not.
@@ -197,7 +202,7 @@ async function prepareStack(
 interface LoadedStack
   extends Pick<StackFiles, "compose" | "loaded">,
     Pick<PlanInput, "data" | "profiles" | "stack">,
-    Pick<PlacedStack, "confirmsCopies" | "home" | "recordHome" | "risks"> {
+    Pick<PlacedStack, "confirmsCopies" | "home" | "projectPaths" | "recordHome" | "risks"> {
   readonly adoption: Adoption | undefined;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];

@@ -1,9 +1,11 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { statusRecords, swarmKey } from "@swarmkit/spec/backups";
+import { slotOfService } from "@swarmkit/spec/local-data";
 import { serviceName } from "../../format/names.ts";
 import { awaitBackup, failIfDamaged, readCheck } from "../../operations/backups/await-jobs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
+import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 
 interface Flags {
   readonly force: boolean;
@@ -35,6 +37,7 @@ export const backupRun: AnyCommand = defineCommand<Flags>({
     const { ticket } = await client.call("RunBackup", request);
     if (cancel)
       return context.tell("Stopping the backup; a backup command may keep running in its task\n");
+    if (service) await tellScratchPaths(context, [slotOfService(service, 1)]);
     if (flags.detach === true) return;
     const key = service === undefined ? swarmKey : serviceName(service);
     context.write(`${(await awaitBackup(context, key, ticket)).backupId}\n`);

@@ -23,6 +23,7 @@ import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { checkMovingContainers } from "../../operations/local-data/check-image-volumes.ts";
 import { readLocalData, requestLocalData } from "../../operations/local-data/requests.ts";
+import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { poll } from "../../operations/poll.ts";
 import { printFindings } from "../../operations/print-findings.ts";
@@ -73,6 +74,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
     const { findings } = await requestLocalData(client, "MoveTask", request, `cannot move ${key}`);
     printFindings(context, findings);
+    if (!skipsCopy) await tellScratchPaths(context, moving);
     if (flags.detach === true) return;
     await awaitMove(context, {
       task,

@@ -16,7 +16,7 @@ import {
   swarmKey,
   verificationRecords,
 } from "@swarmkit/spec/backups";
-import { isProjectPath, isScratchPath, roleOf } from "@swarmkit/spec/data-model";
+import { isTemporaryPath, roleOf } from "@swarmkit/spec/data-model";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -102,9 +102,8 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
 function listDataMounts(state: SwarmState, service: Service): readonly Mount[] {
   return listWritableMounts(service.spec).filter(
     (mount) =>
-      !isScratchPath(mount.source) ||
       roleOf(service.spec, mount) !== undefined ||
-      isProjectPath(state, slotOfService(service, 1), mount.source),
+      !isTemporaryPath(state, slotOfService(service, 1), mount.source),
   );
 }
 

@@ -1,4 +1,5 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import { checkLeaderNeeds } from "@swarmkit/spec/admission";
 import { moveVolumesPolicy } from "@swarmkit/spec/policies";
 import { readSwarm } from "../../client/load-state.ts";
@@ -6,6 +7,7 @@ import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../command/context.ts";
 import { checkMovingContainers } from "./check-image-volumes.ts";
 import { requestLocalData } from "./requests.ts";
+import { tellScratchPaths } from "./scratch-paths.ts";
 
 /** Removes the records of earlier moves from these nodes. The leader then repeats those that failed. */
 export async function prepareMoves(context: CommandContext, nodes: readonly Node[]): Promise<void> {
@@ -24,5 +26,9 @@ export async function checkNodeContainers(
   { id }: Node,
 ): Promise<readonly Finding[]> {
   const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [id] } });
+  await tellScratchPaths(
+    context,
+    tasks.filter((it) => isWanted(it) && it.slot > 0),
+  );
   return await checkMovingContainers(context, tasks);
 }

@@ -3,13 +3,14 @@
 import type { ClusterSpec, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { listWritableMounts } from "@swarmkit/spec/backups";
-import { listDataMounts, roleOf } from "@swarmkit/spec/data-model";
+import { listAssumedScratch, listDataMounts, roleOf } from "@swarmkit/spec/data-model";
 import { mountRolesPolicy } from "@swarmkit/spec/data-policies";
 import { protectDataRow, readSetting } from "@swarmkit/spec/defaults";
 import { declinesStickyVolumes } from "@swarmkit/spec/directories";
 import { hasMarkedMounts } from "@swarmkit/spec/kept-mounts";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { toPrintable } from "@swarmkit/spec/text";
+import { describeScratch } from "../../format/local-data/scratch.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 
@@ -26,6 +27,21 @@ export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | un
     return `${step.wanted.key}${mayBeShare ? " (unless it is on a share)" : ""}`;
   });
   return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
+}
+
+export function describeAssumedScratch(
+  { services }: StackPlan,
+  cluster: ClusterSpec | undefined,
+  projectPaths: readonly string[] = [],
+): string {
+  return describeScratch(
+    services.flatMap((step) => {
+      const spec = toPlannedSpec(step);
+      if (step.kind === "keep" || !readSetting(protectDataRow, spec, cluster)) return [];
+      const paths = listAssumedScratch(spec.task, spec, (it) => projectPaths.includes(it));
+      return { name: step.wanted.key, paths };
+    }),
+  );
 }
 
 /** Only a node knows whether an image declares a volume, so this names each job as it is added. */
@@ -68,5 +84,5 @@ function listTies(spec: ServiceSpec, cluster: ClusterSpec | undefined): readonly
     (it) =>
       it.type === "VOLUME" && it.source === "" && !it.readonly && roleOf(spec, it) !== "scratch",
   );
-  return [...listDataMounts(spec), ...anonymous];
+  return [...listDataMounts(spec, true), ...anonymous];
 }

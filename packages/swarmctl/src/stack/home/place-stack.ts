@@ -62,6 +62,8 @@ export interface PlacedStack {
   /** Says where the home is, unless it is known to be this checkout. */
   readonly note: string;
   readonly risks?: readonly Risk[];
+  /** The host paths that relative bind mounts refer to. */
+  readonly projectPaths?: readonly string[];
   /** Whether `recordHome` confirms outdated copies. */
   readonly confirmsCopies?: boolean;
   /** Must be called under the deployment lease, before any service is written. */
@@ -119,6 +121,7 @@ export async function placeStack(
     risks,
     home: homeRecords.toLabels(home),
     note: isNews ? describeHome(home, services, relative.length > 0, isHere) + empty : "",
+    projectPaths: home.relativePaths,
     confirmsCopies: doubtful.length > 0,
     recordHome: async () => {
       const written = replaceHome(context, stack.name, stored, home).catch(

@@ -41,7 +41,7 @@ export interface CopyIndex {
 
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
-  readonly directories: Pick<DirectoryGuard, "describe" | "include">;
+  readonly directories: Pick<DirectoryGuard, "confirm" | "describe" | "include">;
   readonly lastMounts: Pick<LastMountsFile, "list">;
   readonly listImageVolumes: () => readonly ImageVolumes[];
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
@@ -184,6 +184,7 @@ export class CopyReporter {
       if (response.changes.length > 0 || response.isIncomplete) continue;
       this.#reportedCount = copies.length;
       this.#hasReportedEmpty = empty.length > 0;
+      directories.confirm(paths);
       directories.include(response.leftPaths);
       if (stacks.length > 0) void names?.update(response.stacks);
       if (count > 0) this.#protect(response);

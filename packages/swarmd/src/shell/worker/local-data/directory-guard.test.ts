@@ -171,3 +171,32 @@ test.each([1, 5])("%i hung shares admit no task, and leave local paths checked",
   isHung = false;
   expect(await admit(disk, "local:other")).toBe("rejected");
 });
+
+test.each([false, true])(
+  "a link is retargeted under a task that has written: %s",
+  async (writes) => {
+    const engine = new DirectoryEngine();
+    onTestFinished(() => engine.root.remove());
+    const root = mkdtempSync("/var/tmp/swarmkit-");
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    const source = `${root}/current`;
+    for (const name of ["one", "two"]) mkdirSync(`${root}/${name}`);
+    writeFileSync(`${root}/two/other`, "");
+    symlinkSync("one", source);
+    const task = aTask({
+      annotations: { labels: { [taskMarkers.keepsVolumes]: "" } },
+      spec: { container: { mounts: [{ type: "BIND", source, target: "/data" }] } },
+    });
+    const clock = new ManualClock();
+    const guard = new DirectoryGuard({ engine, disk: hostDisk, clock, changed() {} });
+    await guard.noteStart(task);
+    if (writes) writeFileSync(`${source}/file`, "");
+    rmSync(source);
+    symlinkSync("two", source);
+    await guard.watch(task, Promise.resolve());
+    const admitted = guard.admit(task);
+    await (writes ? expect(admitted).rejects.toThrow("is not the directory") : admitted);
+    const first = await identifyDirectory(hostDisk, `${root}/one`);
+    expect((await guard.describe()).directories[source] === first).toBe(writes);
+  },
+);

@@ -1,6 +1,7 @@
 // Keeps a task from starting on a directory that is not the one in which its slot has had files. Unless the task's data is
 // protected, any directory with files will do.
 import type { Task } from "@swarmkit/proto/types";
+import { isScratchPath } from "@swarmkit/spec/data-model";
 import {
   hostPathOf,
   isDataPath,
@@ -9,6 +10,7 @@ import {
 } from "@swarmkit/spec/directories";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { parseJson, toStringMap } from "@swarmkit/spec/records";
+import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { PathReport } from "../../../core/local-data/path-reports.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -20,17 +22,11 @@ import type { Disk } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
 import { identifyDirectory, locateExport } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
+import { MountedDirectories, type Sighting } from "./mounted-directories.ts";
 
 const answerMsMax: Millis = 5000;
 /** A disk that hangs must not hold up the report of the volumes. */
 const reportMsMax: Millis = 500;
-
-interface Sighting {
-  readonly identity: string;
-  /** Never set for a single file, which the engine cannot create again. */
-  readonly isEmpty: boolean;
-  readonly isFile?: boolean;
-}
 
 interface DirectoryGuardOptions {
   readonly engine: VolumeEngine;
@@ -49,6 +45,9 @@ export class DirectoryGuard {
   readonly #exports: Record<string, string> = {};
   /** By path, the identity of each single file. */
   readonly #files: Record<string, string> = {};
+  readonly #mounted = new MountedDirectories();
+  /** By path, what the task that is starting will mount. */
+  readonly #starting = new Map<string, Sighting | undefined>();
   readonly #options: DirectoryGuardOptions;
   /** A probe that hangs keeps one of libuv's four threads, so each path has at most one. */
   readonly #probes = new Map<string, Promise<Sighting | undefined>>();
@@ -62,7 +61,10 @@ export class DirectoryGuard {
 
   /** Throws an `ExecutorError` if the task must not start. */
   async admit(task: Task): Promise<void> {
-    const strict = readClaims(task, taskMarkers.strictDirectoryClaims);
+    for (const path of listProtectedPaths(task))
+      if (this.#mounted.has(path)) await this.#glance(path);
+    const claimed = readClaims(task, taskMarkers.strictDirectoryClaims);
+    const strict = { ...this.#listUnclaimed(task), ...claimed };
     for (const [path, expected] of Object.entries({ ...readClaims(task), ...strict })) {
       const probe = this.#probe(path, expected);
       await waitAtMost(this.#options.clock, answerMsMax, probe);
@@ -82,6 +84,46 @@ export class DirectoryGuard {
     }
   }
 
+  /** Returns the replaced directories that the managers may not have known of when they assigned the task. */
+  #listUnclaimed(task: Task): Record<string, string> {
+    const paths = listProtectedPaths(task).filter((it) => !isScratchPath(it, true));
+    const expected = paths.map((it) => [it, this.#mounted.takeExpected(it)]);
+    return Object.fromEntries(expected.filter(([, identity]) => identity !== undefined));
+  }
+
+  /** Must precede the container's start, after which the path may soon name another directory. */
+  async noteStart(task: Task): Promise<void> {
+    for (const path of listProtectedPaths(task).filter((it) => !this.isClaimed(task, it)))
+      this.#starting.set(path, await this.#glance(path));
+  }
+
+  /** Returns undefined if the path does not answer in time. */
+  async #glance(path: string): Promise<Sighting | undefined> {
+    const probe = this.#probe(path, this.localPaths[path] ? localIdentityPrefix : "");
+    await waitAtMost(this.#options.clock, answerMsMax, probe);
+    return this.#probes.get(path) === probe ? undefined : await probe;
+  }
+
+  async #follow(path: string, exit: Promise<unknown>): Promise<void> {
+    const before = this.#starting.get(path);
+    this.#starting.delete(path);
+    const found = before ?? (await this.#probe(path));
+    const mounted = this.#mounted.add(path, found, this.#options.clock.now());
+    if (mounted === undefined) return;
+    await Promise.allSettled([exit]);
+    // A look that began before the exit is not the last one.
+    await this.#probes.get(path);
+    if (this.#mounted.has(path)) await this.#probe(path, mounted.identity);
+    this.#mounted.stop(mounted);
+    if (mounted.isReplaced) this.#options.changed();
+  }
+
+  /** The managers have stored the report. */
+  confirm({ directories }: PathReport): void {
+    for (const path of this.#mounted.confirm(directories, this.#options.clock.now()))
+      void this.#probe(path).then(() => this.#options.changed());
+  }
+
   /** Whether the task is protected, and the managers expect files at the path. */
   isClaimed(task: Task, path: string): boolean {
     return path in readClaims(task, taskMarkers.strictDirectoryClaims);
@@ -96,9 +138,11 @@ export class DirectoryGuard {
   /** Looks for the first files in the task's directories, for the last time after its exit. Never rejects. */
   async watch(task: Task, exit: Promise<unknown>): Promise<void> {
     const paths = listPaths(task);
+    for (const path of listProtectedPaths(task))
+      if (!this.isClaimed(task, path)) void this.#follow(path, exit);
     const isOver = async (): Promise<boolean> => {
-      const found = await Promise.all(paths.map((it) => this.#probe(it, readClaims(task)[it])));
-      return !found.some((it) => it?.isEmpty);
+      await Promise.all(paths.map((it) => this.#probe(it, readClaims(task)[it])));
+      return !paths.some((it) => this.#empty.has(it));
     };
     await pollDuring(exit, this.#options, isOver);
     // Only a watch shows that no other host writes to a share.
@@ -114,11 +158,12 @@ export class DirectoryGuard {
 
   /** Describes the directories on the host's own disk and the empty ones as they are now, and the others as they were last seen. */
   async describe(): Promise<PathReport> {
-    const { identities: directories, localPaths } = this;
+    const { localPaths } = this;
     const probes = Object.entries(localPaths)
       .filter(([path, isLocal]) => isLocal || this.#empty.has(path))
       .map(([path, isLocal]) => this.#probe(path, isLocal ? localIdentityPrefix : ""));
     if (probes.length > 0) await waitAtMost(this.#options.clock, reportMsMax, Promise.all(probes));
+    const directories = { ...this.identities };
     const empty = [...this.#empty];
     return { directories, localPaths, empty, exports: this.#exports, files: this.#files };
   }
@@ -128,14 +173,20 @@ export class DirectoryGuard {
     const look = (): Promise<Sighting | undefined> => this.#threads.run(() => this.#look(path));
     const probe =
       this.#probes.get(path) ??
-      (expected.startsWith(localIdentityPrefix) ? look() : this.#shareThreads.run(look))
-        .catch(() => this.#note(path, undefined))
-        .finally(() => this.#probes.delete(path));
+      (expected.startsWith(localIdentityPrefix) ? look() : this.#shareThreads.run(look)).finally(
+        () => this.#probes.delete(path),
+      );
     this.#probes.set(path, probe);
     return probe;
   }
 
   async #look(path: string): Promise<Sighting | undefined> {
+    const found = await this.#inspect(path).catch(() => undefined);
+    this.#note(path, await this.#mounted.look(this.#options.disk, path, found));
+    return found;
+  }
+
+  async #inspect(path: string): Promise<Sighting | undefined> {
     const { disk, engine } = this.#options;
     if (!(await disk.seesHostPaths(engine))) return undefined;
     const identity = await identifyDirectory(disk, path);
@@ -147,13 +198,17 @@ export class DirectoryGuard {
     const exportPath = isLocal ? undefined : await locateExport(disk, path);
     if (exportPath !== undefined) this.#exports[path] = exportPath;
     const info = await disk.stat(path);
-    if (info.isFile()) return this.#note(path, { identity, isEmpty: false, isFile: true });
+    if (info.isFile()) return { identity, isEmpty: false, isFile: true };
     // A socket or a device holds no data.
-    if (!info.isDirectory()) return this.#note(path, undefined);
-    return this.#note(path, { identity, isEmpty: !(await hasFiles(disk, path)) });
+    if (!info.isDirectory()) return undefined;
+    const real = await disk.realpath(path);
+    const isEmpty = !(await hasFiles(disk, path));
+    // The path may have come to name another directory during this look.
+    if ((await identifyDirectory(disk, path)) !== identity) return await this.#inspect(path);
+    return { identity, isEmpty, real };
   }
 
-  #note(path: string, found: Sighting | undefined): Sighting | undefined {
+  #note(path: string, found: Sighting | undefined): void {
     const { identity, isEmpty = false, isFile } = found ?? {};
     const ofFile = isFile ? identity : undefined;
     if (this.#files[path] !== ofFile) this.#options.changed();
@@ -166,7 +221,6 @@ export class DirectoryGuard {
     else this.identities[path] = withFiles;
     if (isEmpty) this.#empty.add(path);
     else this.#empty.delete(path);
-    return found;
   }
 }
 
@@ -176,6 +230,12 @@ export function readClaims(
   label: string = taskMarkers.directoryClaims,
 ): Readonly<Record<string, string>> {
   return toStringMap(parseJson(readLabel(annotations.labels, label) ?? "{}"));
+}
+
+function listProtectedPaths(task: Task): readonly string[] {
+  const mounts = readKeepLabel(task) === undefined ? [] : (task.spec.container?.mounts ?? []);
+  const written = mounts.filter((it) => !it.readonly && !isScratch(task, it));
+  return [...new Set(written.map(hostPathOf).filter(isDataPath))];
 }
 
 function listPaths({ spec }: Task): readonly string[] {

@@ -172,7 +172,8 @@ export class EmptiedData {
   #locatePathNote(mount: Mount): string | undefined {
     const { notesDirectory } = this.#options;
     const path = hostPathOf(mount);
-    if (notesDirectory === undefined || !isDataPath(path) || isScratchPath(path)) return undefined;
+    if (notesDirectory === undefined || !isDataPath(path) || isScratchPath(path, true))
+      return undefined;
     return join(notesDirectory, createHash("sha256").update(path).digest("hex"));
   }
 

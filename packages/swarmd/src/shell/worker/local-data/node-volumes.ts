@@ -3,6 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isHeld } from "@swarmkit/spec/local-data";
 import { writesLocalData } from "@swarmkit/spec/local-data-operations";
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { OpenRepository } from "../../base/tree-repository.ts";
@@ -95,6 +96,10 @@ interface Parts {
   readonly reporter: CopyReporter;
 }
 
+function writesData(task: Task): boolean {
+  return writesLocalData(task.spec, readKeepLabel(task) !== undefined);
+}
+
 function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
   const { anonymous, directories, lastMounts, reporter, volumes } = parts;
   const { clock } = options;
@@ -103,7 +108,7 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
   const lookAgain = (task: Task): void => {
     const kept = anonymous.withKept(task);
     void emptied.note(kept);
-    if (writesLocalData(kept.spec)) reporter.changed();
+    if (writesData(kept)) reporter.changed();
   };
   const moves = new MoveVolumes(markers, options);
   return {
@@ -132,6 +137,7 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
           const why = `cannot report the volumes of the task's image: ${messageOf(error)}`;
           throw new ExecutorError("unavailable", why);
         });
+      await directories.noteStart(task);
     },
     watch: (task, exit) => {
       void directories.watch(task, exit);
@@ -143,7 +149,7 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
     },
     stopped: async (task) => {
       lookAgain(task);
-      if (writesLocalData(anonymous.withKept(task).spec)) await reporter.confirmEmpty();
+      if (writesData(anonymous.withKept(task))) await reporter.confirmEmpty();
     },
     release: (taskId) => anonymous.release(taskId),
   };
