@@ -25,7 +25,7 @@ test("a new home is said to start empty", async () => {
 
 test("leaving the checkout's files behind is a risk", async () => {
   const hosts = await start();
-  expect((await deploy(hosts, " --lenient", namesake)).exitCode).toBe(1);
+  expect((await deploy(hosts, "", namesake)).exitCode).toBe(1);
   expect(hosts.tasks).toEqual([]);
   expect((await deploy(hosts, " --accept-risk drop:shop_web:/data", namesake)).exitCode).toBe(0);
   expect((await deploy(hosts, "", namesake)).exitCode).toBe(0);
@@ -80,4 +80,10 @@ test.each([
   const output = await hosts.ctl(line, compose, server, 7);
   expect(output.split("Fix:")[1]).toContain(remedy);
   expect(output.includes("rollback")).toBe(fate === "missing");
+});
+
+test("--lenient deploys without the checkout's files, and says so", async () => {
+  const { exitCode, stderr } = await deploy(await start(), " --lenient", namesake);
+  expect(exitCode).toBe(0);
+  expect(stderr).toContain("starts empty");
 });

@@ -114,11 +114,12 @@ export async function placeStack(
   const { doubtful, risks } = await checkHome(context, change, facts, problems);
   const isHere = facts.self === node && home.directory === local.directory;
   const isNews = !isHere || old === undefined || forced !== undefined;
-  const isNew = !isHere && old === undefined && risks.length === 0;
+  const isNew = !isHere && old === undefined && (risks.length === 0 || options.isLenient);
   const empty = isNew ? await describeEmptyStart(context, home, facts) : "";
   return {
     stack: { ...stack, services },
-    risks,
+    // --lenient has always deployed without the checkout's files.
+    risks: options.isLenient ? [] : risks,
     home: homeRecords.toLabels(home),
     note: isNews ? describeHome(home, services, relative.length > 0, isHere) + empty : "",
     projectPaths: home.relativePaths,
