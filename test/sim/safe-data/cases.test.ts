@@ -413,6 +413,11 @@ test.each([
     "safe; files h3 /srv/files/sub; file accept db /a=spare /c=/srv/files/sub roles=/c=scratch; file accept web /a=/srv/files/sub /c=spare; file accept db rename=store",
     { started: 2 },
   ],
+  [
+    "constraints do not part a reader from its volume unasked",
+    "safe; file accept db /a=own:ro; file accept web /a=own host=h3; wait 4; file script db host=h1; file script db /a=own host=h1",
+    { refused: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -51,7 +51,7 @@ import {
   targetOf,
 } from "./mounted-data.ts";
 import { findMovedServer } from "./moved-server.ts";
-import { isRemoved, listOwned, type OwnedData } from "./owned-data.ts";
+import { isRemoved, listOwned, listRead, type OwnedData } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
 import { createdAt, findMovedPath, listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
@@ -101,6 +101,7 @@ function compareWith(
   const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
     ...losses,
+    ...(mayLose && !isGone ? findUnreachableReads(service, after, proposal) : []),
     ...findEmptyReplicas(service, owned, change, proposal.state),
     ...findMovedServer(service, owned, after),
     ...findLeftCopies(service, change, proposal),
@@ -359,6 +360,20 @@ function findRivalCopy(
     reason: `service ${spec.annotations.name} may start on the copy of volume ${binding.name} on ${rival.record.hostname}, but ${service.spec.annotations.name} has its data on ${own}`,
     remedy: `keep the service's name, or add the constraint node.hostname==${own}`,
   };
+}
+
+/** A reader is free to drop a mount, but not to keep it where the files are not. */
+function findUnreachableReads(
+  service: Service,
+  spec: ServiceSpec,
+  proposal: Proposal,
+): readonly DataChange[] {
+  return listRead(proposal, service).flatMap((read) => {
+    const next = mountsOf(spec).find(({ source }) => source === read.mount.source);
+    if (next === undefined || roleOf(spec, next) === "scratch") return [];
+    const loss = findOutOfReach(service, read, spec, proposal);
+    return loss ? { ...toDrop(read.mount), ...loss, isOnlyRisk: true } : [];
+  });
 }
 
 function findOutOfReach(

@@ -76,6 +76,19 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
   return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
 }
 
+/** Returns the volumes that the service's replicas only read, and for whose node they wait. */
+export function listRead({ state }: Proposal, service: Service): readonly OwnedData[] {
+  const own = listOwnMounts(state, service.spec);
+  const mounts = mountsOf(service.spec).filter((it) => it.readonly && !own.includes(it));
+  if (mounts.length === 0 || !service.spec.replicated?.replicas) return [];
+  const [slot = 1] = listSlots(state, service);
+  return bindingsOf(state, slotOfService(service, slot)).flatMap((binding) => {
+    const mount = mounts.find(({ source }) => source === binding.source);
+    const isTied = binding.location && binding.place?.isRequired && !binding.isWritable;
+    return mount && isTied ? { mount, slot, binding, isEmpty: false } : [];
+  });
+}
+
 /** Data whose name stays a template is on the node that its slot waits for. */
 function withSlotNode(state: SwarmState, binding: Binding): Binding {
   const { name, place } = binding;
