@@ -333,7 +333,7 @@ async function testKeptVolumes(): Promise<void> {
     await controller.start(unaborted);
     guard.watch(task, Promise.resolve());
     await controller.shutdown(unaborted);
-    guard.stopped(task);
+    await guard.stopped(task);
     await guard.release(task.id);
     await controller.remove(unaborted);
   };
