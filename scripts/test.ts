@@ -24,9 +24,10 @@ const vitestArguments = process.argv.slice(2).filter((argument) => argument !== 
 
 async function runGate(): Promise<boolean> {
   const jobs = listGateJobs();
-  await buildPrograms();
+  // Some quick tests need the packages too, and are skipped without them.
+  await Promise.all([buildPrograms(), mayInstall && installTestPackages()]);
   const [caches, quick] = await Promise.all([
-    (mayInstall ? installTestPackages() : Promise.resolve()).then(fillCaches),
+    fillCaches(),
     runJobs(jobs.filter(({ stage }) => stage === "quick")),
   ]);
   const results = [caches, ...quick];
