@@ -317,3 +317,12 @@ test.each(["/var/lib/postgresql/data", "/var/lib/postgresql"])(
     expect(sources.map((it) => hosts.host.read(it))).toEqual([saved, saved]);
   },
 );
+
+test("a dump is not assumed to cover /data because of its image", async () => {
+  const hosts = await start(["a:/db", "b:/data"], { ...custom, ...safe }, ["shop_a", "shop_b"]);
+  hosts.dataPath = "/db";
+  const risk = "--accept-risk drop:shop_app:/data";
+  await hosts.ctl(`${risk} service update shop_app --image redis --workdir /db`);
+  await hosts.backUp();
+  expect(listSources(hosts)).toEqual(["", "shop_a", "shop_b"]);
+});

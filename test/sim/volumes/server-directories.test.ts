@@ -17,6 +17,9 @@ test.each([
   ["postgres", data, pgdata(`${data}/pgdata`), pgdata(`${data}/pgdata`), 0],
   ["postgres", "/var/lib/postgresql", {}, pgdata("/var/lib/postgresql/19/docker"), 0],
   ["redis:7", "/data", {}, { command: "redis-server --dir /data" }, 0],
+  ["redis:7", "/data", { command: "--dir /data" }, { image: "redis/redis-stack-server" }, 0],
+  ["redis:7", "/db", { command: "--dir /db" }, { image: "keydb", command: "--dir /db" }, 0],
+  ["redis:7", "/db", { command: "--dir /db" }, { image: "keydb" }, 1],
   ["shop", "/data", {}, { working_dir: "/app" }, 0],
 ])("%s at %s, changed from %j to %j, exits with %i", async (image, path, old, next, exitCode) => {
   for (const lines of [[], ["stack rm shop"]]) {

@@ -1,7 +1,11 @@
 // A database server that is given another data directory starts empty, although its mounts stay the same.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { findStatedDirectory, listDefaultDirectories } from "../local-data/server-directory.ts";
+import {
+  findStatedDirectory,
+  isRedis,
+  listDefaultDirectories,
+} from "../local-data/server-directory.ts";
 import { listSeenAt, mountsOf, sourceAt, targetOf } from "./mounted-data.ts";
 import type { OwnedData } from "./owned-data.ts";
 import type { DataChange } from "./risks.ts";
@@ -11,12 +15,15 @@ export function findMovedServer(
   owned: readonly OwnedData[],
   after: ServiceSpec,
 ): readonly DataChange[] {
-  const [old, next] = [findStatedDirectory(before.spec.task), findStatedDirectory(after.task)];
+  // An image that replaces Redis has its settings, whatever its name.
+  const asRedis = isRedis(before.spec.task) || isRedis(after.task);
+  const [old = "", next = ""] = [before.spec, after].map(({ task }) =>
+    findStatedDirectory(task, asRedis),
+  );
   if (old === next || !hasSettings(before)) return [];
   const hints = [old, next, ...mountsOf(before.spec).map(targetOf)];
-  const listUsed = (spec: ServiceSpec, stated: string): readonly string[] =>
-    stated === "" ? listDefaultDirectories(spec.task, hints) : [stated];
-  const [from, to] = [listUsed(before.spec, old), listUsed(after, next)];
+  const defaults = asRedis ? ["/data"] : listDefaultDirectories(hints);
+  const [from, to] = [old ? [old] : defaults, next ? [next] : defaults];
   const left = owned.filter(({ mount, slot }) => {
     const sees = (spec: ServiceSpec, path: string, source: string | undefined): boolean =>
       source !== undefined && listSeenAt(spec, slot, path).some((it) => it.source === source);

@@ -74,7 +74,7 @@ function locateServer(service: Service): Record<"stated" | "guessed", readonly s
   const targets = mounts.map(({ target }) => target);
   return {
     stated: [...stated, ...read(journalSetting)],
-    guessed: stated.length > 0 ? [] : listDefaultDirectories(service.spec.task, targets),
+    guessed: stated.length > 0 ? [] : listDefaultDirectories(targets),
   };
 }
 
