@@ -87,3 +87,14 @@ test("--lenient deploys without the checkout's files, and says so", async () => 
   expect(exitCode).toBe(0);
   expect(stderr).toContain("starts empty");
 });
+
+test("--lenient warns of a new directory whose files a settled home lacks", async () => {
+  const hosts = await start();
+  await hosts.ctl("stack deploy", compose, namesake);
+  await hosts.writeFiles(`${namesake.dir}/data`);
+  const file = compose.replace("['./data:/data']", "['./data:/data', './more:/more']");
+  const files = { "compose.yaml": file, "more/file": "1" };
+  const result = await hosts.run({ line: "stack deploy --lenient", files, checkout: namesake });
+  expect(result.stderr).toContain("./more has no files");
+  expect(result.exitCode).toBe(0);
+});

@@ -203,7 +203,8 @@ async function checkFiles(
       ? `if the Compose file has moved, name its directory with --home ${first}:DIRECTORY; otherwise `
       : "";
   const isLacking = isCertain && lacking.length === nodes.length;
-  if (isLacking && had.length === 0 && isProtectedData(mount, facts)) {
+  // --lenient has always deployed without the checkout's files.
+  if (isLacking && had.length === 0 && !facts.isLenient && isProtectedData(mount, facts)) {
     const { name } = mount.owner;
     const reason = `service ${name} will not see the files in this checkout's ${mount.written}, because ${path} on ${first} starts empty`;
     const remedy = `if a server has the project's files, add --home NODE:DIRECTORY; otherwise copy them while nothing writes to them: ${copy}`;

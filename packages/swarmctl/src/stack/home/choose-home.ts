@@ -25,6 +25,7 @@ export interface HomeFacts {
   readonly local: Roots;
   /** The node on which swarmctl runs. */
   readonly self: Node | undefined;
+  readonly isLenient: boolean;
 }
 
 /** A service with a relative mount keeps its own data, so no other service takes that over. */

@@ -86,7 +86,8 @@ export async function placeStack(
   const data = listStackData(state, stack.name);
   const local = findLocalRoots(context, options.files);
   const self = await findSelf(context, present.nodes);
-  const facts = { stack: stack.name, present, state, relative, data, local, self };
+  const { isLenient } = options;
+  const facts = { stack: stack.name, present, state, relative, data, local, self, isLenient };
   const old = stored && isSettled(stored, data) ? stored : undefined;
   const forced = options.adopted ?? (await findRequested(context, options.requested));
   const before = old ?? proposeHome(facts);
@@ -114,12 +115,11 @@ export async function placeStack(
   const { doubtful, risks } = await checkHome(context, change, facts, problems);
   const isHere = facts.self === node && home.directory === local.directory;
   const isNews = !isHere || old === undefined || forced !== undefined;
-  const isNew = !isHere && old === undefined && (risks.length === 0 || options.isLenient);
+  const isNew = !isHere && old === undefined && risks.length === 0;
   const empty = isNew ? await describeEmptyStart(context, home, facts) : "";
   return {
     stack: { ...stack, services },
-    // --lenient has always deployed without the checkout's files.
-    risks: options.isLenient ? [] : risks,
+    risks,
     home: homeRecords.toLabels(home),
     note: isNews ? describeHome(home, services, relative.length > 0, isHere) + empty : "",
     projectPaths: home.relativePaths,
@@ -130,7 +130,7 @@ export async function placeStack(
       );
       // A deployer can change neither the home nor the services that mount it, but may deploy the others.
       await (forced ? written : written.catch(ignoring("PERMISSION_DENIED")));
-      if (options.isLenient)
+      if (isLenient)
         await confirmCopies(context, stack.name, doubtful).catch(ignoring("PERMISSION_DENIED"));
     },
   };
