@@ -69,3 +69,13 @@ test("an empty directory that is replaced while no task runs ties nothing", asyn
   await hosts.ctl("service scale shop_web=1");
   expect(hosts.runningOn).toHaveLength(1);
 });
+
+test("a directory that was chosen in place of a replaced one rejects no task", async () => {
+  const { hosts, id, node } = await start("/srv/a");
+  node.rename("/srv/a", "/srv/away");
+  node.write("/srv/a", { file: "other" });
+  await hosts.wait(20_000);
+  await hosts.ctl(`volume choose /srv/a --node ${id}`);
+  await hosts.ctl("service update shop_web --force");
+  expect(await hosts.ctl("service ps shop_web")).not.toContain("REJECTED");
+});

@@ -188,7 +188,13 @@ test.each([false, true])(
       spec: { container: { mounts: [{ type: "BIND", source, target: "/data" }] } },
     });
     const clock = new ManualClock();
-    const guard = new DirectoryGuard({ engine, disk: hostDisk, clock, changed() {} });
+    const guard = new DirectoryGuard({
+      engine,
+      disk: hostDisk,
+      clock,
+      changed() {},
+      tasks: () => [task],
+    });
     await guard.noteStart(task);
     if (writes) writeFileSync(`${source}/file`, "");
     rmSync(source);
@@ -197,6 +203,11 @@ test.each([false, true])(
     const admitted = guard.admit(task);
     await (writes ? expect(admitted).rejects.toThrow("is not the directory") : admitted);
     const first = await identifyDirectory(hostDisk, `${root}/one`);
-    expect((await guard.describe()).directories[source] === first).toBe(writes);
+    const report = await guard.describe();
+    expect(report.directories[source] === first).toBe(writes);
+    // From now on, only a task that was assigned before the report can lack the managers' claim.
+    guard.confirm(report);
+    await guard.admit({ ...task, id: "later" });
+    if (writes) await expect(guard.admit(task)).rejects.toThrow("is not the directory");
   },
 );

@@ -33,6 +33,7 @@ interface DirectoryGuardOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly changed: () => void;
+  readonly tasks: () => readonly Task[];
 }
 
 export class DirectoryGuard {
@@ -87,7 +88,7 @@ export class DirectoryGuard {
   /** Returns the replaced directories that the managers may not have known of when they assigned the task. */
   #listUnclaimed(task: Task): Record<string, string> {
     const paths = listProtectedPaths(task).filter((it) => !isScratchPath(it, true));
-    const expected = paths.map((it) => [it, this.#mounted.takeExpected(it)]);
+    const expected = paths.map((it) => [it, this.#mounted.findExpected(it, task.id)]);
     return Object.fromEntries(expected.filter(([, identity]) => identity !== undefined));
   }
 
@@ -120,8 +121,10 @@ export class DirectoryGuard {
 
   /** The managers have stored the report. */
   confirm({ directories }: PathReport): void {
-    for (const path of this.#mounted.confirm(directories, this.#options.clock.now()))
-      void this.#probe(path).then(() => this.#options.changed());
+    const { changed, clock, tasks } = this.#options;
+    const listTaskIds = (): readonly string[] => tasks().map(({ id }) => id);
+    for (const path of this.#mounted.confirm(directories, clock.now(), listTaskIds))
+      void this.#probe(path).then(changed);
   }
 
   /** Whether the task is protected, and the managers expect files at the path. */

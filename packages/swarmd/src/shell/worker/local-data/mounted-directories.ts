@@ -30,8 +30,8 @@ export interface MountedDirectory {
 
 export class MountedDirectories {
   readonly #all = new Set<MountedDirectory>();
-  /** By path, a replaced directory that has been reported. A task that was assigned before that has no claim to it. */
-  readonly #reported = new Map<string, string>();
+  /** By path, a replaced directory that has been reported, and the tasks that were assigned too early for a claim to it. */
+  readonly #reported = new Map<string, { identity: string; taskIds: readonly string[] }>();
 
   add(path: string, found: Sighting | undefined, since: Millis): MountedDirectory | undefined {
     if (found?.real === undefined) return undefined;
@@ -64,22 +64,26 @@ export class MountedDirectories {
     return mounted?.isReplaced ? { identity: mounted.identity, isEmpty: !mounted.isUsed } : found;
   }
 
-  /** Returns the replaced directory that a task without a claim must expect. Its successor gets the managers' claim. */
-  takeExpected(path: string): string | undefined {
+  /** Returns the replaced directory that a task without a claim must expect. The managers decide for a later task. */
+  findExpected(path: string, taskId: string): string | undefined {
     const reported = this.#reported.get(path);
-    this.#reported.delete(path);
     const lost = [...this.#all].find((it) => it.path === path && it.isUsed && it.isReplaced);
-    return lost?.identity ?? reported;
+    return lost?.identity ?? (reported?.taskIds.includes(taskId) ? reported.identity : undefined);
   }
 
   /** The managers have received these identities. Returns the paths that need another report. */
-  confirm(identities: Readonly<Record<string, string>>, now: Millis): readonly string[] {
+  confirm(
+    identities: Readonly<Record<string, string>>,
+    now: Millis,
+    listTaskIds: () => readonly string[],
+  ): readonly string[] {
     const named = [...this.#all].filter((it) => identities[it.path] === it.identity);
     for (const it of named.filter(
       ({ isStopped, since }) => isStopped || now >= since + recordingMs,
     )) {
       this.#all.delete(it);
-      if (it.isReplaced) this.#reported.set(it.path, it.identity);
+      if (it.isReplaced)
+        this.#reported.set(it.path, { identity: it.identity, taskIds: listTaskIds() });
     }
     return named.filter((it) => it.isReplaced).map((it) => it.path);
   }
