@@ -395,10 +395,19 @@ test.each(grounds)(
 test.each(grounds)("on the %s, a node lists the files outside some patterns", async (_, ground) => {
   const node = new TestNode(ground);
   const names = ["18/docker/a", "a/docker/b", "p[1]/c", "p1/d", ".history", "e/.f", "lost+found/g"];
-  const except = ["[0-9]*/docker", "p\\[1]", ".*", "lost+found"];
+  names.push("18/docker/PG");
+  const except = ["[0-9]*/docker/[!P]*", "p\\[1]", ".*", "lost+found"];
   for (const source of ["data", node.sourceOf("/data")]) {
     await node.write(source, { ...Object.fromEntries(names.map((it) => [it, "1"])), empty: "" });
     const { otherFiles } = await node.ask("inspect", source, { except });
-    expect(otherFiles.toSorted()).toEqual(["a/docker/b", "e/.f", "p1/d"]);
+    expect(otherFiles.toSorted()).toEqual(["18/docker/PG", "a/docker/b", "e/.f", "p1/d"]);
   }
+});
+
+test.each(grounds)("on the %s, a restored directory keeps its lost+found", async (_, ground) => {
+  const node = new TestNode(ground);
+  const path = node.sourceOf("/data");
+  await node.write(path, { ...previous, "lost+found/#12": "3", "new/lost+found/a": "4" });
+  await node.ask("activate", path, await node.load(path, saved));
+  expect(node.read(path)).toEqual({ ...saved, "lost+found/#12": "3" });
 });

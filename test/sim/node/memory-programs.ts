@@ -50,8 +50,9 @@ function pathOf({ directory, file }: DataPlace): string {
 }
 
 /** As with rsync, a failure can leave the target with a part of the files. */
-function replace(files: MemoryFiles, path: string, wanted: Files): void {
-  if (!("" in wanted)) files.list(path).clear();
+function replace(files: MemoryFiles, path: string, wanted: Files, kept = ""): void {
+  const entries = "" in wanted ? undefined : files.list(path);
+  for (const name of entries?.keys() ?? []) if (name !== kept) entries?.delete(name);
   files.write(path, wanted);
 }
 
@@ -76,7 +77,7 @@ export function createFinder(files: MemoryFiles): Finder {
     async listFiles(directory, except) {
       const toRegExp = (pattern: string): RegExp =>
         new RegExp(
-          `^${pattern.replace(/\\.|[.*+^$(){}|]/g, (it) => (it === "*" ? ".*" : `\\${it.at(-1)}`))}(/|$)`,
+          `^${pattern.replace(/\\.|\[!|[.*+^$(){}|]/g, (it) => ({ "*": ".*", "[!": "[^" })[it] ?? `\\${it.at(-1)}`)}(/|$)`,
         );
       return Object.entries(files.read(directory))
         .filter(([name, text]) => text !== "" && !except.some((it) => toRegExp(it).test(name)))
@@ -110,7 +111,7 @@ export function createArchiver(files: MemoryFiles, moved: () => string): Archive
 
 export function createCopier(files: MemoryFiles): Copier & Scanner {
   return {
-    copy: async (from, to) => replace(files, pathOf(to), files.read(pathOf(from))),
+    copy: async (from, to) => replace(files, pathOf(to), files.read(pathOf(from)), "lost+found"),
     async copyPass({ from, to }) {
       replace(files, to, files.read(from));
       return { since: "", directories: new Uint8Array() };

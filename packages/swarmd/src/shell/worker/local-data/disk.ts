@@ -116,7 +116,7 @@ export interface SnapshotPass {
 }
 
 export interface Copier {
-  /** Makes `to` equal to `from`. Either both name a file, or neither does. */
+  /** Makes `to` equal to `from`, except that it keeps its `lost+found`. Either both name a file, or neither does. */
   copy(from: DataPlace, to: DataPlace, signal: AbortSignal): Promise<void>;
   /** Copies what has changed since the previous pass. Only a pass with paused writers makes an exact copy. */
   copyPass(

@@ -53,7 +53,7 @@ if [ "$2" = paused ]; then copy --hard-links; else copy || [ $? = 23 -o $? = 24 
 /** rsync deletes a file only after it has written its replacement, so on a full disk the files go first. */
 const copyScript = `copy() {
   rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids \\
-    --ignore-times --delete --force "/original/$1" "./$2"
+    --ignore-times --delete --force --filter 'P /lost+found/' "/original/$1" "./$2"
 }
 errors=$(copy "$@" 2>&1) || {
   status=$?
