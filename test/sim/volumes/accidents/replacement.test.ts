@@ -166,6 +166,13 @@ test("--keep-data keeps what has survived, and restores the rest", async () => {
   expect(site.listUsed().toSorted()).toEqual(["data", "index", "state"]);
 });
 
+test("--keep-data does not take a new disk's lost+found for data", async () => {
+  const { read, site } = await loseSwarm("safe", "/srv/files");
+  site.node.write("/srv/files/lost+found", {});
+  await run(site, "backup recover --keep-data");
+  expect(read()).toEqual("newer newer newer saved");
+});
+
 test("--keep-data starts a service without a backup on its surviving volume", async () => {
   const { kit, lost, next } = await start();
   await run(lost, "service create --name notes --volume pages:/pages box");

@@ -77,8 +77,8 @@ async function survey(
     );
     // A node that has only just joined may not have reported yet that its copy is outdated.
     const filled = nodes.filter(({ id }) => {
-      const { hasFiles, supersededAt } = answers.get(id) ?? {};
-      return hasFiles && supersededAt === undefined;
+      const { hasFiles, isBare, supersededAt } = answers.get(id) ?? {};
+      return hasFiles && !isBare && supersededAt === undefined;
     });
     const findReplaced = (node: Node): DirectoryRecord | undefined =>
       findReplacedDirectory(store.view(), data, node, answers.get(node.id)?.identity);
