@@ -57,13 +57,25 @@ test.each([
 
 test.each([
   ["a:/var/lib/postgresql", "", ["18/docker/a", ".psql_history", ".cache/b"]],
-  ["a:/var/lib/postgresql", "", ["19/docker/a"]],
+  ["a:/var/lib/postgresql", "", ["19/docker/a", "19/docker/PG_VERSION"]],
+  ["a:/var/lib/postgresql", "", ["18/docker/PG_VERSION", "fast/PG_18_202506291/5/16384"]],
+  ["/srv/db:/data", "/data/pg", ["pg/PG_VERSION", "spaces/a/PG_17_202406281/5/16384"]],
   ["a:/var/lib/postgresql/data", "", ["base/a", "PG_VERSION"]],
   ["a:/var/lib/postgresql/data", "/var/lib/postgresql/data/pgdata", ["pgdata/a", "lost+found/1"]],
   ["/srv/db:/data", "/data/pg[1]/", ["pg[1]/a", ".gitignore"]],
 ])("a dump stands for %s (%s) with %j", async (mount, pgdata, files) => {
   const { hosts } = await startBeside(mount, pgdata, files);
   expect(await hosts.ctl("backup run shop_app")).not.toContain("lacks");
+});
+
+test.each(["17/docker", "data"])("a dump fails beside the old cluster %s", async (old) => {
+  const files = [old, "18/docker"].flatMap((it) => [`${it}/PG_VERSION`, `${it}/base/1/PG_VERSION`]);
+  const { hosts } = await startBeside("a:/var/lib/postgresql", "", files);
+  const clusters = `clusters (${[old, "18/docker"].sort().join(", ")})`;
+  expect(await hosts.fail("backup run shop_app")).toContain(clusters);
+  expect(await hosts.ctl("backup run shop_app --force")).toContain(clusters);
+  hosts.host.write("shop_a", { [`${old}/PG_VERSION`]: "" });
+  expect(await hosts.ctl("backup run shop_app")).not.toContain("clusters");
 });
 
 test("a dump of a database on a subpath fails", async () => {

@@ -1,7 +1,7 @@
 // Finds the mounts that hold the data of a dump. They get no archive, and start empty when the dump is loaded.
 
 import type { ContainerSpec, Mount, Service } from "@swarmkit/proto/types";
-import { isExcluded, toContainerPath } from "@swarmkit/spec/backups";
+import { findPreset, isExcluded, toContainerPath } from "@swarmkit/spec/backups";
 import {
   type Binding,
   dataSetting,
@@ -16,6 +16,11 @@ const journalSetting =
   /(?:^|[\s=])(?:POSTGRES_INITDB_WALDIR=|--waldir[=\s]|--innodb[-_]\w[\w-]*(?:dir|directory)[=\s])["']?(\/[^\s"']*)/g;
 /** The home directories of the servers' users, in which shells and clients keep their histories. */
 const homes = ["/var/lib/mysql", "/var/lib/postgresql"];
+/**
+ * Only the image knows its major version, and Debian's packages name the directory `main`. These patterns leave out each
+ * cluster's PG_VERSION, which shows whether pg_upgrade has left a second one.
+ */
+const clusterPatterns = ["data", "[0-9]*/docker", "[0-9]*/main"].map((it) => `${it}/[!P]*`);
 
 /** Returns those of `data` that hold the data directory of PostgreSQL, MariaDB or MySQL. */
 export function listServerData(service: Service, data: readonly Binding[]): readonly Binding[] {
@@ -41,10 +46,21 @@ export function listServerPatterns(service: Service, source: string): readonly s
   };
   const directories = [...stated, ...guessed].flatMap(toPattern);
   if (directories.length === 0 || directories.includes("")) return [];
-  // Only the image knows its major version, and Debian's packages name the directory `main`.
-  const versions = guessed.length > 0 ? ["[0-9]*/docker", "[0-9]*/main"] : [];
   const dotfiles = homes.flatMap(toPattern).map((it) => (it === "" ? ".*" : `${it}/.*`));
-  return [...directories, ...versions, ...dotfiles];
+  // The preset's dump has their tables, and loads them into the default tablespace.
+  const tablespaces = findPreset(service.spec) === "postgres" ? ["*PG_[0-9]*_20[0-9]*/*"] : [];
+  const isHome = guessed.length > 0 && toPattern("/var/lib/postgresql") === "";
+  const own = isHome ? [...stated.flatMap(toPattern), ...clusterPatterns] : directories;
+  return [...own, ...dotfiles, ...tablespaces];
+}
+
+/** Returns the clusters among the files that the patterns have left. */
+export function listClusters(
+  patterns: readonly string[],
+  files: readonly string[],
+): readonly string[] {
+  if (!clusterPatterns.every((it) => patterns.includes(it))) return [];
+  return files.flatMap((it) => /^(data|\d[^/]*\/(?:docker|main))\/PG_VERSION$/.exec(it)?.[1] ?? []);
 }
 
 export function escapePattern(path: string): string {

@@ -14,7 +14,7 @@ import { isWithin } from "@swarmkit/spec/directories";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
-import { escapePattern, listDumped, listServerPatterns } from "./dump-mounts.ts";
+import { escapePattern, listClusters, listDumped, listServerPatterns } from "./dump-mounts.ts";
 import type { Review } from "./project-directory.ts";
 import type { Load, RestoreRequest } from "./restore-types.ts";
 import { listSavedData, nameData } from "./saved-data.ts";
@@ -78,7 +78,7 @@ export function listDumpedParts(
 /** `files` is the node's answer. An earlier release gives none, which is only worth a warning, as is a forced backup's gap. */
 export function checkOtherFiles(
   { key, isForced }: { readonly key: string; readonly isForced: boolean },
-  { hostname, label }: DumpedPart & { readonly hostname: string },
+  { except, hostname, label }: DumpedPart & { readonly hostname: string },
   files: readonly string[] | undefined,
 ): Outcome<string> {
   const where = `${label} on ${hostname}`;
@@ -86,11 +86,17 @@ export function checkOtherFiles(
     return succeed(
       `the dump lacks any files beside the database's directory in ${where}, which its older swarmd does not report`,
     );
-  if (files.length === 0) return succeed("");
-  const more = files.length > namedFilesMax ? " and more" : "";
-  const names = files.toSorted().slice(0, namedFilesMax).join(", ") + more;
-  const what = `the dump lacks the files beside the database's directory in ${where} (${names}), and a restore would remove them`;
-  const remedy = `move them to another volume, or save the whole mount with --backup-method pause instead of a dump; to save only the dump, run 'swarmctl backup run --force ${key}'`;
+  const clusters = listClusters(except, files).toSorted();
+  const others = files.filter((file) => !clusters.some((it) => file === `${it}/PG_VERSION`));
+  const hasOld = clusters.length > 1;
+  if (others.length === 0 && !hasOld) return succeed("");
+  const more = others.length > namedFilesMax ? " and more" : "";
+  const names = others.toSorted().slice(0, namedFilesMax).join(", ") + more;
+  const what = hasOld
+    ? `${where} has several PostgreSQL clusters (${clusters.join(", ")}), of which the dump has only the running one, and a restore would remove the rest`
+    : `the dump lacks the files beside the database's directory in ${where} (${names}), and a restore would remove them`;
+  const move = hasOld ? "delete the unused ones or move them" : "move them";
+  const remedy = `${move} to another volume, or save the whole mount with --backup-method pause instead of a dump; to save only the dump, run 'swarmctl backup run --force ${key}'`;
   return isForced ? succeed(what) : refuse("failed-precondition", `${what}; ${remedy}`);
 }
 
