@@ -222,6 +222,28 @@ test("a volume that was removed before the recovery is created again unasked", a
   await world.deploy({ db: named });
 });
 
+test.each([
+  { when: "removed after a move", isMoved: true },
+  { when: "removed after the recovery", isLate: true },
+  { when: "never written to", isEmpty: true },
+])("a volume that was $when is created again unasked", async (row) => {
+  const world = await start();
+  await world.deploy({ db: named });
+  if (!row.isEmpty) world.write("file");
+  await world.crash();
+  const other = world.hosts.find((it) => it.name !== world.list()[0]?.host)?.name;
+  if (row.isMoved) await world.ctl(`service move shop_db ${other}`);
+  const [{ host }] = world.list();
+  const remove = `volume rm shop_data --node ${host} --force`;
+  await world.ctl("stack rm shop", ...(row.isMoved ? [remove] : []));
+  await recover(world, row.isLate ? "" : host, true);
+  await resume(world);
+  if (row.isLate) await world.ctl(remove);
+  const { exitCode, stderr } = await world.attempt({ db: named });
+  // The copy that the move has left makes the task wait, as it does without a recovery.
+  expect(exitCode, stderr).toBe(row.isMoved ? 7 : 0);
+});
+
 test.each(["./data:/a", "/s/data:/a"])("a removed stack waits for its lost %s", async (mount) => {
   const db = { ...saved, volumes: [mount] };
   const world = await loseStack(db, "backup run shop_db", "stack rm shop");

@@ -1,7 +1,6 @@
 // What happens to each kind of record when the store goes back in time. A kind without a row does not compile.
 import type { StoreSnapshot } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
-import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import { recheckDamage } from "../backups/check-job.ts";
 import {
@@ -15,10 +14,9 @@ import type { Millis } from "../lib/time.ts";
 import { forgetCopies } from "../local-data/volume-copies.ts";
 import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
 import { announceRestore } from "../notify/restore.ts";
-import { listGoneData } from "../orchestrator/local-data/unmounted-data.ts";
+import { forgetGoneData } from "../orchestrator/local-data/unmounted-data.ts";
 import { skipRunsBeforeRestore } from "../orchestrator/releases/cron.ts";
 import { revokeJoinTokens } from "../records/join-tokens.ts";
-import { removeRecord } from "../records/records.ts";
 import { forgetSlots } from "../records/slot-data.ts";
 import { distrustLeases } from "../records/slot-leases.ts";
 import { changeSnapshot } from "../store/change-snapshot.ts";
@@ -50,11 +48,6 @@ const kept = always("keep");
 const onLostHosts: Fates = { snapshot: "keep", kit: "drop", quorum: "keep" };
 const skipsRuns = afterBackup((tx, { now }) => skipRunsBeforeRestore(tx, now));
 const announces = afterBackup((tx, { ids, now }) => announceRestore(tx, ids, Math.floor(now)));
-
-/** Without the index, data that the user has removed would look like lost data. */
-const forgetGoneData: Step = (tx) => {
-  for (const key of listGoneData(tx)) removeRecord(tx, unmountedRecords, key);
-};
 
 /** Steps run in this order. One that several kinds share runs once. */
 const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {

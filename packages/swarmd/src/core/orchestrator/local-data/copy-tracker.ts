@@ -1,5 +1,5 @@
 // Keeps the index of volume copies in step with the tasks, services and nodes. The nodes' reports do the rest.
-// Writes copy records, slot records that it has adopted, and the status and labels of tasks on superseded copies.
+// Writes copy records, slot records that it has adopted, the unmounted records of removed volumes, and the status and labels of tasks on superseded copies.
 
 import { findCurrent, hasVanished, isGlobalData, listCopies } from "@swarmkit/spec/data-model";
 import {
@@ -19,6 +19,7 @@ import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
 import { enforceCopies } from "./enforce-copies.ts";
 import { adoptSlots, followTask } from "./infer-copies.ts";
 import { returnToFiles } from "./return-to-files.ts";
+import { followCopyRemoval } from "./unmounted-data.ts";
 
 export class CopyTracker implements Component {
   readonly name = "copy-tracker";
@@ -37,6 +38,12 @@ export class CopyTracker implements Component {
     for (const event of events) {
       if (event.table === "task" && event.kind === "update") followTask(store, event.object);
       returnToFiles(store, event, now);
+      if (
+        event.table === "resource" &&
+        event.kind === "update" &&
+        event.object.kind === copyRecords.kind
+      )
+        followCopyRemoval(store, copyRecords.read(event.object));
       const name = findChangedVolume(event);
       if (name !== undefined) names = (names ?? new Set()).add(name);
     }

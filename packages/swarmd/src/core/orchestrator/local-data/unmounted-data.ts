@@ -15,13 +15,14 @@ import {
 import { keptOriginOf } from "@swarmkit/spec/kept-mounts";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
+import type { CopyRecord } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
 import { fromTimestamp } from "../../lib/time.ts";
 import { releaseHomeVolumes } from "../../records/directories.ts";
-import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
-import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import { changeRecord, findRecord, putRecord, removeRecord } from "../../records/records.ts";
+import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
@@ -33,6 +34,38 @@ export function followMounts(store: Batch, event: StoreEvent): void {
   const after = store.get("service", before.id);
   compareMounts(store, before, after);
   if (after !== undefined) releaseHomeVolumes(store, before, after);
+}
+
+export function followCopyRemoval(store: Batch, copy: CopyRecord): void {
+  if (copy.state === "current" && isRemoved(copy) && !hasFiles(store, copy.name))
+    store.update((tx) => forgetOwners(tx, copy.name));
+}
+
+/** `volume rm` clears the copy's service, unlike a report that the volume has disappeared. */
+function isRemoved({ presence, serviceId }: CopyRecord): boolean {
+  return presence === "missing" && serviceId === "";
+}
+
+/** Files that have disappeared count too. */
+function hasFiles(view: ReadView, name: string): boolean {
+  return listCopies(view, name).some(
+    (it) => it.state === "current" && !it.isUnused && !isRemoved(it),
+  );
+}
+
+/** After a recovery, a removed service's record alone says that the volume had files. */
+function forgetOwners(tx: WriteTransaction, name: string): void {
+  for (const resource of findResources(tx, unmountedRecords, unmountedKey(name))) {
+    const { removed, service } = unmountedRecords.read(resource);
+    if (removed) changeRecord(tx, unmountedRecords, unmountedKey(name, service), { removed: "" });
+  }
+}
+
+/** Precedes a recovery's emptying of the index, after which a volume without files would look like lost data. */
+export function forgetGoneData(tx: WriteTransaction): void {
+  for (const key of listGoneData(tx)) removeRecord(tx, unmountedRecords, key);
+  const unused = listCopies(tx).filter((it) => it.state === "current" && it.isUnused);
+  for (const { name } of unused) if (!hasFiles(tx, name)) forgetOwners(tx, name);
 }
 
 /** Once the user has decided against the data that a restored spec lacks, it is an ordinary old copy. */
@@ -74,7 +107,7 @@ export function reviewMounts(store: Batch): void {
 }
 
 /** Returns the keys of records. A recovered swarm cannot tell which copies are gone until their hosts return. */
-export function listGoneData(view: ReadView): readonly string[] {
+function listGoneData(view: ReadView): readonly string[] {
   const { savedAt = -1 } = findRecord(view, recoveryRecords, currentKey) ?? {};
   return findResources(view, unmountedRecords, "").flatMap((resource) => {
     const { name, service } = unmountedRecords.read(resource);
