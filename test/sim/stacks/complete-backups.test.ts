@@ -150,6 +150,15 @@ test("the separate archives of two replicas go into one directory only by force"
   expect(await hosts.ctl("backup restore shop_app --force")).toContain("only that of replica 1");
 });
 
+test("a restore names the path that counts as scratch space", async () => {
+  const hosts = new DatabaseHosts();
+  await hosts.enableBackups();
+  await hosts.deploy(["a:/a", "/tmp/b:/b"], { "protect-data": "true", "backup-method": "live" });
+  hosts.fill(["shop_a"], "saved");
+  await hosts.backUp();
+  expect(await hosts.ctl("backup restore shop_app")).toContain("behind: /tmp/b (shop_app)");
+});
+
 test("scratch space is not saved, and the status lists all other unsaved data", async () => {
   const volumes = ["./data:/data", "a:/cache", "/tmp/x:/tmp", "/var/run/docker.sock:/s"];
   const mounts = "/cache=scratch";

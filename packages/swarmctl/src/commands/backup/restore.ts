@@ -9,7 +9,7 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { listWrittenPaths } from "@swarmkit/spec/directories";
-import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { stackOf } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -30,6 +30,7 @@ import {
   type FlagValues,
 } from "../../operations/command/define-command.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
+import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { confirmRisks } from "../../operations/risks.ts";
 
 interface Flags {
@@ -196,6 +197,7 @@ async function restoreData(
   tell(
     `${name}: restoring backup ${backup.id} ${describeBackupTime(backup.timeMs, context.nowMs)}\n`,
   );
+  await tellScratchPaths(context, [slotOfService(service, 1)]);
   if (flags.detach === true) return;
   const lastId = await repeatWithConsent(context, name, restoreId, request);
   await awaitRestored(context, new Map([[name, lastId]]), []);
