@@ -418,6 +418,11 @@ test.each([
     "safe; file accept db /a=own:ro; file accept web /a=own host=h3; wait 4; file script db host=h1; file script db /a=own host=h1",
     { refused: 2 },
   ],
+  [
+    "a further writer does not start unasked on a node without the volume's files",
+    "safe; file accept web /a=own host=h3; wait 4; file script db /a=own image=store host=h1; flags script solo /a=own host=h2",
+    { refused: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -8,8 +8,9 @@ import { hasProvedItself } from "../releases/proven.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
-import { findMissingFiles, findStrandedReaders } from "./distant-data.ts";
+import { findMissingFiles } from "./distant-data.ts";
 import { findLostData } from "./lost-data.ts";
+import { findPartedServices } from "./parted-services.ts";
 import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import { type DataChange, nameRisk, type RiskKind } from "./risks.ts";
@@ -32,7 +33,7 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
     if (isProtected) lost.push(...findUnproven(change, proposal));
     const added = findAddedWriters(running ?? change, proposal);
-    const distant = [findMissingFiles, findStrandedReaders].flatMap((it) => it(change, proposal));
+    const distant = [findMissingFiles, findPartedServices].flatMap((it) => it(change, proposal));
     return [...lost, ...distant, ...added]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>

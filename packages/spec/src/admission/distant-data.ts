@@ -15,7 +15,6 @@ import {
 import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
-import { listCopies } from "../local-data/volume-index.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -39,7 +38,6 @@ import {
 } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { replacesTasks } from "./task-rules.ts";
-import { areApart, comparedServicesMax, listSharedVolumes } from "./volume-rules.ts";
 
 /** Paths times nodes, for one request. A replica whose path is beyond the limit waits, as it does for a silent node. */
 const questionsMax = 5000;
@@ -139,34 +137,6 @@ function listUnownedFiles(
     .filter(({ files, nodeId }) => files === "local" && !used.some((it) => it.nodeId === nodeId))
     .flatMap(({ nodeId }) => state.get("node", nodeId) ?? [])
     .map(nodeName);
-}
-
-/** A reader follows a volume's first writer once it restarts, which its constraints may forbid. */
-export function findStrandedReaders(
-  { after, before, name }: ProposedService,
-  proposal: Proposal,
-): readonly DataChange[] {
-  const { state } = proposal;
-  if (!after.replicated?.replicas) return [];
-  return listSharedVolumes(after, proposal, comparedServicesMax).flatMap((shared) => {
-    const { mount, other, otherMount } = shared;
-    const reader = other.annotations.name;
-    const own = mountsOf(after).find(({ source }) => source === mount.source);
-    const exists = state.find("service", { by: "name", name: reader }).length > 0;
-    if (!own || !exists || otherMount.isWritable || !other.replicated?.replicas) return [];
-    const hadMount = before && mountsOf(before.spec).some((it) => isEqual(it, own));
-    if (hadMount && before.spec.replicated?.replicas && areApart(before.spec, other, proposal))
-      return [];
-    if (listCopies(state, mount.name).length > 0 || !areApart(after, other, proposal)) return [];
-    return {
-      kind: "split",
-      code: "dropped-volume",
-      place: targetOf(own),
-      reason: `${reader} could not start again: it reads volume ${mount.name}, which ${name} would create on a node that the constraints of ${reader} exclude`,
-      remedy: "give both services the same constraints, or use an NFS or cluster volume",
-      isOnlyRisk: true,
-    };
-  });
 }
 
 function listDataBinds(spec: ServiceSpec): readonly Mount[] {
