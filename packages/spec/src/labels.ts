@@ -86,6 +86,8 @@ export const taskMarkers = {
   /** On a pre-deploy hook, the replica whose volumes it keeps, as `SERVICE.SLOT`. A global service has slot 0. */
   keepsVolumesFor: "swarmkit.ts.keeps-volumes-for",
   dataLeftOn: "swarmkit.ts.data-left-on",
+  /** The volume or host path whose first files are on another node. The task must stop, which may write files here too. */
+  recalledBy: "swarmkit.ts.recalled-by",
   volumeClaims: "swarmkit.ts.volume-claims",
   /** Only in assignments: by host path, the identity of the directory in which the slot has had files, as JSON. */
   directoryClaims: "swarmkit.ts.directory-claims",

@@ -423,6 +423,11 @@ test.each([
     "safe; file accept web /a=own host=h3; wait 4; file script db /a=own image=store host=h1; flags script solo /a=own host=h2",
     { refused: 2 },
   ],
+  ...["spare", "anonymous", "/srv/files"].map((source) => [
+    `a replica that writes ${source} as it stops does not return to a failed host's first file`,
+    `safe; flush; file accept db /c=${source}; wait 4; write; power-off h1; wait 45`,
+    { started: 4, reverted: 1 },
+  ]),
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -6,6 +6,7 @@ import { bindingsOf } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { isUnhealthy } from "@swarmkit/spec/health";
 import { findServiceOf } from "@swarmkit/spec/in-force";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { availabilityFor } from "./availability.ts";
@@ -18,10 +19,11 @@ export function isDone(task: Task): boolean {
   return task.jobIteration !== undefined && task.status.state === "COMPLETE";
 }
 
-/** Whether a task that is meant to run has terminated, or is on a node that can no longer run it. */
+/** Whether a task that is meant to run has terminated, is recalled to its files, or is on a node that can no longer run it. */
 export function needsRestart(view: ReadView, task: Task): boolean {
   if (!isWanted(task) || isDone(task)) return false;
-  if (isTerminal(task.status.state)) return true;
+  if (isTerminal(task.status.state) || taskMarkers.recalledBy in task.annotations.labels)
+    return true;
   if (task.nodeId === "") return false;
   const node = view.get("node", task.nodeId);
   if (node === undefined) return true;

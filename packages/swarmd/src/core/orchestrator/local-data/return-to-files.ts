@@ -1,8 +1,9 @@
 // A replica leaves its node if its mounts have never had files, but its old task can still write some: as it stops, or on a
-// node that is only cut off. The replica returns to them, unless it has written files of its own since.
+// node that is only cut off. The replica returns to them, unless it has written files of its own since. A running
+// task is stopped first, because it may write those only then.
 
-import type { Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import type { Resource, Task } from "@swarmkit/proto/types";
+import { isTerminal, isWanted } from "@swarmkit/spec";
 import {
   type Binding,
   bindingsOf,
@@ -20,25 +21,53 @@ import {
   toHostName,
   unknownDirectory,
 } from "@swarmkit/spec/directories";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { hasStarted, isHeld, planCopyRecord } from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords, isUnusedCopy } from "@swarmkit/spec/records";
-import { keyOf } from "@swarmkit/spec/swarm-state";
+import { findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
 import { putCopy } from "../../local-data/volume-copies.ts";
 import { changeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import { mustWrite } from "../writes.ts";
 import { rejectOnOtherCopy } from "./enforce-copies.ts";
 
 export function returnToFiles(store: Batch, event: StoreEvent, now: Millis): void {
+  if (event.table === "task" && event.kind === "update" && !isTerminal(event.old.status.state))
+    finishRecall(store, event.object, now);
   if (event.table !== "resource" || event.kind !== "update") return;
   const { object, old } = event;
   if (object.kind === copyRecords.kind && isUnusedCopy(copyRecords.read(old)))
-    returnToVolume(store, copyRecords.read(object), now);
+    returnToVolume(store, copyRecords.read(object), now, true);
   if (object.kind !== directoryRecords.kind) return;
   const [before, record] = [directoryRecords.read(old), directoryRecords.read(object)];
-  if (!before.isDiverged) returnToDirectory(store, keyOf(directoryRecords, object), record, now);
+  if (!before.isDiverged) returnToDirectory(store, object, now, true);
   if (before.isUnused && !record.isUnused && before.nodeId === record.nodeId)
     recallReplacements(store, record, now);
+}
+
+/** The recalled tasks have reported any files by the time they have all stopped. */
+function finishRecall(store: Batch, task: Task, now: Millis): void {
+  const name = task.annotations.labels[taskMarkers.recalledBy];
+  if (name === undefined || !isTerminal(task.status.state)) return;
+  const isStopping = ({ annotations, status }: Task): boolean =>
+    annotations.labels[taskMarkers.recalledBy] === name && !isTerminal(status.state);
+  if (store.find("task", { by: "node", nodeId: task.nodeId }).some(isStopping)) return;
+  for (const copy of listCopies(store, name)) returnToVolume(store, copy, now, false);
+  for (const resource of findResources(store, directoryRecords, ""))
+    if (directoryRecords.read(resource).path === name)
+      returnToDirectory(store, resource, now, false);
+}
+
+/** Has the orchestrator stop those of the tasks that run. Returns whether there are any. */
+function recall(store: Batch, tasks: readonly Task[], name: string): boolean {
+  const running = tasks.filter((it) => hasStarted(it) && !isTerminal(it.status.state));
+  for (const task of running) {
+    const labels = { ...task.annotations.labels, [taskMarkers.recalledBy]: name };
+    const marked = { ...task, annotations: { ...task.annotations, labels } };
+    store.update((transaction) => mustWrite(transaction.update("task", marked)));
+  }
+  return running.length > 0;
 }
 
 /** A directory's record follows a task only when that starts. */
@@ -52,21 +81,27 @@ function recallReplacements(store: Batch, { path, service }: DirectoryRecord, no
   }
 }
 
-/** The empty copy stays related, so it is reported as diverged if its task writes to it as it stops. */
-function returnToVolume(store: Batch, copy: CopyRecord, now: Millis): void {
+/** The empty copy stays related, so it is reported as diverged if a task still writes to it. */
+function returnToVolume(store: Batch, copy: CopyRecord, now: Millis, mayRecall: boolean): void {
   if (copy.isUnused || copy.presence !== "reported") return;
   const used = findUsedInstead(store, copy);
   if (used === undefined || used.isPerNode) return;
   if (!isUnusedCopy(used) && used.presence !== "reserved") return;
   const tasks = listFreeUsers(store, copy.name, used.nodeId);
-  if (tasks === undefined) return;
+  if (tasks === undefined || (mayRecall && recall(store, tasks, copy.name))) return;
   const marker = { ...copy, generation: copy.generation + 1, divergence: used.divergence + 1 };
   const chosen = planCopyRecord(listCopies(store, copy.name), copy, "chosen", marker);
   store.update((transaction) => putCopy(transaction, chosen));
   for (const task of tasks) rejectOnOtherCopy(store, task, `volume ${copy.name}`, now);
 }
 
-function returnToDirectory(store: Batch, key: string, record: DirectoryRecord, now: Millis): void {
+function returnToDirectory(
+  store: Batch,
+  resource: Resource,
+  now: Millis,
+  mayRecall: boolean,
+): void {
+  const [key, record] = [keyOf(directoryRecords, resource), directoryRecords.read(resource)];
   const { formerHostnames, hostname, isDiverged, isUnused, nodeId, path } = record;
   if (!isDiverged || !isUnused || formerHostnames.length !== 1) return;
   const node = store
@@ -74,6 +109,7 @@ function returnToDirectory(store: Batch, key: string, record: DirectoryRecord, n
     .find((it) => formerHostnames.includes(toHostName(it).hostname));
   const tasks = listFreeUsers(store, path, nodeId);
   if (node === undefined || tasks === undefined) return;
+  if (mayRecall && recall(store, tasks, path)) return;
   const back = {
     ...unknownDirectory,
     ...toHostName(node),
