@@ -42,10 +42,12 @@ export function recordReportedPaths(
       const identity = isOther ? old.identity : found || old.identity;
       const isLocal = identity.startsWith(localIdentityPrefix);
       const exportPath = (!isLocal && (exports[path] ?? old.exportPath)) || "";
+      // A slot that has only just learned of its first files elsewhere may still return to them.
+      const mayLeave = old.formerHostnames.length === 0 || old.isDiverged === true;
       const reported = {
         identity,
         foundIdentity: (isOther && (found || old.foundIdentity)) || "",
-        isUnused: emptyPaths.has(path) && identity === "" && old.formerHostnames.length === 0,
+        isUnused: emptyPaths.has(path) && identity === "" && mayLeave,
         exportPath: exportPath && isProtected(tx, old) ? exportPath : "",
         localOn: localPaths[path] ? old.hostname : "",
       };
