@@ -423,6 +423,23 @@ test.each([
     "safe; file accept web /a=own host=h3; wait 4; file script db /a=own image=store host=h1; flags script solo /a=own host=h2",
     { refused: 2 },
   ],
+  ...["own", "/srv/files"].flatMap((source) => [
+    [
+      `no further user of ${source} is kept from its writer's node unasked`,
+      `safe; file accept web /a=${source} host=h3; wait 4; flags script solo /a=${source}:ro host=h2; file script db /a=${source}:ro mode=global; flags script solo /a=${source} roles=/a=shared host=h2; flags script solo /a=${source}:ro host=h3; flags script solo host=h2`,
+      { refused: 4, started: 2 },
+    ],
+    [
+      `nor is a reader of ${source} before the first file`,
+      `safe; file accept web /c=${source} host=h3; flags script solo /a=${source}:ro host=h2; file script db /a=${source}:ro mode=global`,
+      { refused: 2, started: 1 },
+    ],
+  ]),
+  [
+    "a reader of a share runs apart from its writer",
+    "safe; file accept web /a=/mnt/share/files host=h3; wait 4; flags script solo /a=/mnt/share/files:ro host=h2; file script db /a=/mnt/share/files:ro mode=global",
+    { refused: 0 },
+  ],
   ...["spare", "anonymous", "/srv/files"].map((source) => [
     `a replica that writes ${source} as it stops does not return to a failed host's first file`,
     `safe; flush; file accept db /c=${source}; wait 4; write; power-off h1; wait 45`,

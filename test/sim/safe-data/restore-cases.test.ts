@@ -16,7 +16,7 @@ test.each([
   [
     "a reader that its constraints keep away does not hide an old copy",
     "safe; file accept db /a=./data host=h2; flags accept solo /a=./data roles=/a=shared host=h3; flags no solo /b=spare:ro; file accept db /b=spare; flags yes db rollback",
-    { accepted: 2 },
+    { accepted: 3 },
   ],
   [
     "an old copy returns to the service that has had it",
@@ -41,7 +41,7 @@ test.each([
   [
     "a rejoined host's directory is an old copy although another host has a reader",
     "safe; file accept db /b=./media; flags accept solo /a=./media:ro host=h2; file accept db /b=anonymous; wait 6; rejoin h1",
-    { accepted: 1 },
+    { accepted: 2 },
   ],
   [
     "an old copy that had two paths returns to the one that still has a mount",

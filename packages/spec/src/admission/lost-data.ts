@@ -2,6 +2,7 @@
 
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
+import { isEqual } from "../equal.ts";
 import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import {
   findHomeOf,
@@ -273,6 +274,8 @@ function describeLoss(
   const where = describePath(splitMark(old.target)[0], target);
   if (next === undefined) return { reason: `${reason} at ${where}`, remedy: keep };
   const to = hostPathOf(next);
+  if (storageOf(next) === storageOf(old) && isEqual(next, old))
+    return { reason, remedy: "to keep them, replace the template with the volume's present name" };
   if (storageOf(next) === storageOf(old))
     return { reason, remedy: "to keep them, stop the service, and move them to the new subpath" };
   if (next.source === old.source)
