@@ -42,6 +42,7 @@ export {
   localDataRequests,
   placeOn,
 } from "./requests.ts";
+export { findCrashed, startMsMax, upMsMin } from "./staying-up.ts";
 export { isSwarmData } from "./volume-index.ts";
 export {
   findBindWriters,

@@ -15,7 +15,7 @@ import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
-import { describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
+import { adviseMoveBack, describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
@@ -25,6 +25,7 @@ import { checkMovingContainers } from "../../operations/local-data/check-image-v
 import { readLocalData, requestLocalData } from "../../operations/local-data/requests.ts";
 import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
+import { watchMoved } from "../../operations/local-data/watch-moved.ts";
 import { poll } from "../../operations/poll.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 
@@ -175,9 +176,17 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
     const remedy = await locateData(context, move, nodeNames);
     throw new CliError("failed", { what: `cannot move ${key}`, why: move.error, remedy });
   }
-  if (move.error === "") return;
-  const remedy = `run 'swarmctl task why ${key}' for details`;
-  throw new CliError("not-converged", { what: `${key} is not running`, why: move.error, remedy });
+  const moved = { key, record: move };
+  const crash =
+    move.error === ""
+      ? await watchMoved(context, [moved], isQuiet)
+      : { ...moved, replica: key, why: move.error };
+  if (crash === undefined) return;
+  throw new CliError("not-converged", {
+    what: `${crash.replica} is not running`,
+    why: crash.why,
+    remedy: adviseMoveBack(crash, nodeNames),
+  });
 }
 
 function describeTakeover(key: string): CliError {

@@ -30,10 +30,26 @@ export function describeMove(
   const along = move.companions.length === 0 ? "" : ` with ${nameSome(move.companions)}`;
   if (phase === "done") return { text: `${name} moved to ${target}${along}` };
   if (phase === "failed") return { text: `${name} was not moved: ${move.error}` };
-  const text = `${name} is moving ${move.returnReason === "" ? "to" : "back to"} ${target}${along}: ${activities[phase]}`;
+  const isCopySkipped = move.skipsCopy && (phase === "syncing" || phase === "synced");
+  const activity = activities[isCopySkipped ? "starting" : phase];
+  const text = `${name} is moving ${move.returnReason === "" ? "to" : "back to"} ${target}${along}: ${activity}`;
   if (phase !== "copying" || totalBytes === 0) return { text };
   const copied = formatBytes(Math.min(copiedBytes, totalBytes));
   return { text, detail: `${copied} of ${formatBytes(totalBytes)}` };
+}
+
+/** Advises on a move that is done, but whose `replica` is not running. */
+export function adviseMoveBack(
+  { key, record, replica = key }: { key: string; record: MoveRecord; replica?: string },
+  nodeNames: NamesById,
+): string {
+  const why = `run 'swarmctl task why ${replica}' for details`;
+  const source = nodeNames.get(record.sourceId);
+  if (source === undefined || record.slot === 0) return why;
+  const node = formatShellLine([source]);
+  const activate = record.isDrain ? `'swarmctl node activate ${node}' and ` : "";
+  const move = `swarmctl service move ${key} ${node}${record.skipsCopy ? " --no-copy" : ""}`;
+  return `${why}; to move it back, run ${activate}'${move}'`;
 }
 
 /** Tells which old copies a finished move has left, and how to remove them. */

@@ -18,16 +18,22 @@ import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
 import { describeWait, isOccupying } from "../../format/drain.ts";
-import { describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
-import { nodeName } from "../../format/names.ts";
+import { adviseMoveBack, describeMove, describeOldCopies } from "../../format/local-data/moves.ts";
+import { type NamesById, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
 import { toNodeNames } from "../load-names.ts";
+import { watchMoved } from "../local-data/watch-moved.ts";
 import { type PollResult, poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";
 
 interface Outcome {
   readonly lines: readonly string[];
   readonly failure: string | undefined;
+  /** The drain's finished moves. */
+  readonly moves: readonly Stored<MoveRecord>[];
+  /** Printed if the drain has succeeded. */
+  readonly ends: readonly string[];
+  readonly nodeNames: NamesById;
 }
 
 export async function awaitDrain(
@@ -36,11 +42,24 @@ export async function awaitDrain(
   isQuiet: boolean,
 ): Promise<void> {
   const options = { operation: "the drain", isQuiet };
-  const { lines, failure } = await poll(context, options, () => check(context, nodeIds));
-  if (!isQuiet) context.tell(lines.map((line) => `${line}\n`).join(""));
-  if (failure === undefined) return;
+  const outcome = await poll(context, options, () => check(context, nodeIds));
+  const { failure, moves, nodeNames } = outcome;
+  const tell = (lines: readonly string[]): void => {
+    if (!isQuiet) context.tell(lines.map((line) => `${line}\n`).join(""));
+  };
+  tell(outcome.lines);
+  const what = "the drain is incomplete";
+  if (failure === undefined) {
+    const crash = await watchMoved(context, moves, isQuiet);
+    if (crash === undefined) return tell(outcome.ends);
+    const why = `${crash.replica} has moved, but is not running: ${crash.why}`;
+    throw new CliError("failed", { what, why, remedy: adviseMoveBack(crash, nodeNames) });
+  }
+  const failed = moves.find(({ record }) => record.error !== "");
+  if (failed?.record.phase === "done")
+    throw new CliError("failed", { what, why: failure, remedy: adviseMoveBack(failed, nodeNames) });
   throw new CliError("failed", {
-    what: "the drain is incomplete",
+    what,
     why: failure,
     remedy: `fix the problem and run the command again; a task that was stopped but not moved stays down until then, or until you run 'swarmctl node activate ${formatShellLine(nodeIds)}'`,
   });
@@ -55,8 +74,10 @@ async function check(
   const nodeNames = toNodeNames(context, all);
   const nodes = all.filter(({ id }) => nodeIds.includes(id));
   const reopened = nodes.find(({ spec }) => spec.availability !== "DRAIN");
-  if (reopened)
-    return { result: { lines: [], failure: `${nodeName(reopened)} is no longer drained` } };
+  if (reopened) {
+    const failure = `${nodeName(reopened)} is no longer drained`;
+    return { result: { lines: [], failure, moves: [], ends: [], nodeNames } };
+  }
   // A node that is down never reports that its tasks have stopped.
   const up = nodes.filter(({ status }) => status.state !== "DOWN");
   const moving = up.filter(({ spec }) => readPolicy(moveVolumesPolicy, spec));
@@ -94,8 +115,11 @@ async function check(
   );
   return {
     result: {
-      lines: [...summary, ...(failed.length > 0 ? [] : ends)],
+      lines: summary,
       failure: describeFailure(failed),
+      moves: moves.filter(({ record }) => record.isDrain),
+      ends,
+      nodeNames,
     },
   };
 }

@@ -10,17 +10,11 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { isNodeLost } from "@swarmkit/spec/fitness";
+import { findCrashed, startMsMax, upMsMin } from "@swarmkit/spec/local-data-operations";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
-
-/** For how long each task must have been running. */
-const upMsMin: Millis = 10_000;
-/** For a task to start, which includes pulling its image and passing its health check. */
-const startMsMax: Millis = 10 * 60_000;
-/** One replica's. A single failure can have another cause, such as a dependency that starts at the same time. */
-const failuresMax = 3;
 
 /** Ends the restores whose result is known. `now` is the clock that dates the tasks' states, and not the time of day. */
 export function watchRestores(store: Batch, now: Millis): void {
@@ -51,15 +45,11 @@ function judge(
   const wanted = tasks.filter((it) => isWanted(it) && !isTerminal(it.status.state));
   const isUp = (it: Task): boolean =>
     it.status.state === "RUNNING" && now - changedAt(it) >= upMsMin;
-  const hasGivenUp = ({ slot }: Task): boolean =>
-    !wanted.some((it) => it.slot === slot && it.status.state === "RUNNING") &&
-    (failed.filter((it) => it.slot === slot).length >= failuresMax ||
-      !tasks.some((it) => it.slot === slot && isWanted(it)));
   const fail = (task: Task, what: string): Partial<RestoreRecord> => ({
     phase: "failed",
     error: `the data has been replaced, but the service does not stay up: task ${taskName(task)} ${what}; see 'swarmctl service logs ${key}'`,
   });
-  const crashed = failed.findLast(hasGivenUp);
+  const crashed = findCrashed(tasks, failed);
   if (crashed !== undefined) return fail(crashed, `has failed (${crashed.status.err})`);
   // A time in the future comes from a clock that was wrong.
   const waitedMs = Math.abs(now - releasedAt);
