@@ -10,7 +10,7 @@ import type { MemoryFiles } from "./memory-files.ts";
 const root = "/var/lib/docker";
 
 type Container = ListedContainer & {
-  readonly Config?: { readonly Volumes: object };
+  readonly Config?: { readonly Volumes: object; readonly Env?: readonly string[] };
   readonly FinishedAt?: string;
 };
 

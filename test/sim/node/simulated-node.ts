@@ -127,6 +127,10 @@ export class SimulatedNode implements MemoryHost {
     return this.#containers.imageVolumes;
   }
 
+  get imageEnv(): Map<string, readonly string[]> {
+    return this.#containers.imageEnv;
+  }
+
   keepExitedContainers(): void {
     this.#containers.keepsExited = true;
   }

@@ -3,7 +3,7 @@
 import type { Mount, Task } from "../../../packages/proto/gen/types.ts";
 import { isTerminal } from "../../../packages/spec/src/index.ts";
 import { hostPathOf } from "../../../packages/spec/src/local-data/directories.ts";
-import { listContainers } from "../../../packages/spec/src/pods/index.ts";
+import { listContainers, listMembers } from "../../../packages/spec/src/pods/index.ts";
 import { expandContainer } from "../../../packages/swarmd/src/core/container/expand-container.ts";
 import { toTarget } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
 import { nameVolumes } from "../../../packages/swarmd/src/shell/worker/docker/task-volumes.ts";
@@ -37,6 +37,8 @@ export class TaskContainers {
 
   /** By image, the paths that its VOLUME instructions declare. */
   readonly imageVolumes = new Map<string, readonly string[]>();
+  /** By image, the variables that its ENV instructions set. */
+  readonly imageEnv = new Map<string, readonly string[]>();
   /** Whether a container stays until its task is removed. By default it is pruned at once, which is the harder case. */
   keepsExited = false;
   stopped: (task: Task) => Promise<void> = async () => undefined;
@@ -84,7 +86,9 @@ export class TaskContainers {
     const declared = listContainers(task.spec).flatMap((member) =>
       this.#volumesOf(member).map((path) => [toTarget(member, path), {}]),
     );
-    const Config = { Volumes: Object.fromEntries(declared) };
+    const { env = [], image = "" } = listMembers(task.spec)[0].spec.container ?? {};
+    const Env = [...(this.imageEnv.get(image) ?? []), ...env];
+    const Config = { Volumes: Object.fromEntries(declared), Env };
     this.#engine.addContainer({ Id, Names, State: "created", Labels, Mounts, Config });
     this.#containers.set(Id, { task, exit: Promise.withResolvers(), isStarted: false });
     this.#mounts.set(Id, mounts);

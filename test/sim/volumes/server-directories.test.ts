@@ -4,6 +4,7 @@ import { AnonymousWorld } from "./anonymous-world.ts";
 
 const data = "/var/lib/postgresql/data";
 const pgdata = (path: string) => ({ environment: { PGDATA: path } });
+const aof = (more = "") => ({ command: `--appendonly yes ${more}` });
 
 test.each([
   ["postgres", data, {}, pgdata(`${data}/pgdata`), 1],
@@ -20,6 +21,14 @@ test.each([
   ["redis:7", "/data", { command: "--dir /data" }, { image: "redis/redis-stack-server" }, 0],
   ["redis:7", "/db", { command: "--dir /db" }, { image: "keydb", command: "--dir /db" }, 0],
   ["redis:7", "/db", { command: "--dir /db" }, { image: "keydb" }, 1],
+  ["redis:7", "/data", {}, { command: "redis-server --appendonly yes" }, 1],
+  ["redis:7", "/data", { command: "--appendonly yes" }, { command: "--appendonly no" }, 1],
+  ["redis:7", "/data", {}, { command: "--dbfilename app.rdb" }, 1],
+  ["redis:7", "/data", aof(), aof("--appendfilename app.aof"), 1],
+  ["redis:7", "/data", aof("--appenddirname log"), aof(), 1],
+  ["redis:7", "/data", aof(), aof("--dbfilename app.rdb --appenddirname appendonlydir"), 0],
+  ["redis:7", "/data", {}, { command: "--appendonly no --appendfilename app.aof" }, 0],
+  ["shop", "/data", {}, aof(), 0],
   ["shop", "/data", {}, { working_dir: "/app" }, 0],
 ])("%s at %s, changed from %j to %j, exits with %i", async (image, path, old, next, exitCode) => {
   for (const lines of [[], ["stack rm shop"]]) {
@@ -35,4 +44,45 @@ test.each([
     expect(result.exitCode, result.stderr).toBe(exitCode);
     expect(result.stderr.includes(`drop:shop_db:${path}`)).toBe(exitCode === 1);
   }
+});
+
+async function withDatabase(mount: string, old: string, next: string, file: string) {
+  const world = new AnonymousWorld();
+  for (const { node } of world.hosts)
+    node.imageEnv.set("old", [`PGDATA=${old}`]).set("next", [`PGDATA=${next}`]);
+  await world.ctl(
+    "cluster update --defaults safe",
+    `service create --name db --volume ${mount} old`,
+  );
+  world.write(file, mount.split(":")[1]);
+  await world.wait(4000);
+  return world;
+}
+
+const home = "/var/lib/postgresql";
+
+test.each([
+  [`data:${data}`, data, `${data}/pgdata`, "PG_VERSION", `PGDATA=${data}`],
+  ["/srv/pg:/pg", "/pg/a", "/pg", "a/PG_VERSION", "PGDATANEW=/pg"],
+  [`data:${home}`, `${home}/18/docker`, `${home}/19/docker`, "18/docker/PG_VERSION", ""],
+])("an image's PGDATA does not leave the database in %s", async (mount, old, next, file, env) => {
+  const world = await withDatabase(mount, old, next, file);
+  const image = () => world.list().map(({ task }) => task.spec.container?.image);
+  const { exitCode, stderr } = await world.run({ line: "service update db --image next" });
+  expect(stderr).toContain(
+    `PGDATA ${next} has no database, but ${mount.split(":")[0]} has one at ${old};`,
+  );
+  await world.wait(20_000);
+  expect([exitCode, image()]).toEqual([8, ["old"]]);
+  await world.ctl(`service update db --image next --env-add ${env || `PGDATA=${next}`}`);
+  expect(image()).toEqual(["next"]);
+});
+
+test.each([
+  ["/pg/a", "a/PG_VERSION"],
+  ["/pg/b", "a/notes"],
+])("an image may have PGDATA=%s if the mount has %s", async (next, file) => {
+  const world = await withDatabase("data:/pg", "/pg/a", next, file);
+  if (file.endsWith("PG_VERSION")) world.write("PG_VERSION", "/pg");
+  await world.ctl("service update db --image next");
 });

@@ -7,7 +7,7 @@ import { isTemporaryPath, listDirectories } from "../local-data/directory-locato
 import { listLaterData } from "../local-data/later-data.ts";
 import { isLocalVolume, isSystemPath, perTaskTemplate } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
-import { findStatedDirectory } from "../local-data/server-directory.ts";
+import { findStatedDirectory, listRedisFileFlags } from "../local-data/server-directory.ts";
 import { expandSource } from "../local-data/templated-sources.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { runsOnEachNode, slotOfService } from "../local-data/volume-mounts.ts";
@@ -78,6 +78,7 @@ export function mayLoseData(before: ServiceSpec, after: ServiceSpec): boolean {
   const describe = (spec: ServiceSpec): unknown => [
     mountsOf(spec).map((mount) => [mount, sourceOf(spec, mount, 1)]),
     findStatedDirectory(spec.task),
+    listRedisFileFlags(spec.task),
     spec.task.placement?.constraints,
     spec.global,
     runsOnEachNode(spec),

@@ -86,7 +86,7 @@ export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts
 export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
 export { findRole, listAssumedScratch } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
-export { dataSetting, listDefaultDirectories } from "./server-directory.ts";
+export { dataSetting, findStatedDirectory, listDefaultDirectories } from "./server-directory.ts";
 export {
   findSlotNodeId,
   hasSoleWriter,

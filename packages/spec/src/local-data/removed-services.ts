@@ -13,7 +13,7 @@ import { findRecord, findResources, type SwarmState } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
 import { hostPathOf } from "./directories.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
-import { findStatedDirectory } from "./server-directory.ts";
+import { findStatedDirectory, isRedis, listRedisFileFlags } from "./server-directory.ts";
 
 const keptLabels: readonly string[] = [
   stackLabel,
@@ -33,6 +33,7 @@ export function formatRemovedService({ id, meta, spec }: Service): string {
     image: task.container?.image,
     // One spelling stands for every server's setting.
     env: [`PGDATA=${findStatedDirectory(task)}`],
+    args: isRedis(task) ? listRedisFileFlags(task) : undefined,
     mounts: task.container?.mounts.map(withoutSecrets),
   };
   const { constraints, maxReplicas } = task.placement ?? {};

@@ -10,13 +10,32 @@ export const dataSetting: RegExp =
   /(?:^|\s)(?:PGDATA=|-D\s*|data_directory=|--datadir[=\s])["']?(\/[^\s"']*)/g;
 const redisSetting = /\s--dir\s["']?(\/[^\s"']*)/g;
 
+const redisFileSetting =
+  /[\s=]["']?--(appendonly|dbfilename|appendfilename|appenddirname)\s+["']?([^\s"']+)/g;
+
 /** Returns the directory that the main container's settings name, or "" if they leave it to the image. */
 export function findStatedDirectory(task: TaskSpec, asRedis: boolean = isRedis(task)): string {
-  const { args = [], command = [], dir = "", env = [] } = listMembers(task)[0].spec.container ?? {};
+  const { dir = "" } = listMembers(task)[0].spec.container ?? {};
   const read = (pattern: RegExp): string | undefined =>
-    [...["", ...env, ...command, ...args].join(" ").matchAll(pattern)].at(-1)?.[1];
+    [...joinSettings(task).matchAll(pattern)].at(-1)?.[1];
   const path = read(dataSetting) ?? (asRedis ? (read(redisSetting) ?? dir) : "");
   return path && normalizeTarget(path);
+}
+
+/** Returns the flags that select the files from which Redis loads its keys, with their defaults. It ignores all other files. */
+export function listRedisFileFlags(task: TaskSpec): readonly string[] {
+  const matches = [...joinSettings(task).matchAll(redisFileSetting)];
+  const read = (name: string): string | undefined => matches.findLast((it) => it[1] === name)?.[2];
+  const flag = (name: string, fallback: string): string => `--${name} ${read(name) ?? fallback}`;
+  if (read("appendonly")?.toLowerCase() !== "yes")
+    return ["--appendonly no", flag("dbfilename", "dump.rdb")];
+  const names = [flag("appenddirname", "appendonlydir"), flag("appendfilename", "appendonly.aof")];
+  return ["--appendonly yes", ...names];
+}
+
+function joinSettings(task: TaskSpec): string {
+  const { args = [], command = [], env = [] } = listMembers(task)[0].spec.container ?? {};
+  return ["", ...env, ...command, ...args].join(" ");
 }
 
 /** Returns the directories of the SQL servers' official images. Since PostgreSQL 18, that is named after the major version. */

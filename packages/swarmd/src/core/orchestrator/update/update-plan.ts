@@ -69,6 +69,6 @@ function hasFixedAddress({ spec }: Service): boolean {
 
 /** A pause would leave the replica down, although its node has only refused to put data at risk. */
 export function rollsBack(action: UpdatePlan["failureAction"], failed: Task | undefined): boolean {
-  const refusals = [wireTexts.displacesFiles, wireTexts.linkedWriter];
+  const refusals = [wireTexts.displacesFiles, wireTexts.movesDatabase, wireTexts.linkedWriter];
   return action === "ROLLBACK" || refusals.some((it) => it.parse(failed?.status.err ?? ""));
 }

@@ -25,8 +25,8 @@ export interface VolumeEngine {
 
 interface InspectedContainer {
   readonly State: { readonly Running: boolean; readonly FinishedAt?: string };
-  /** The engine copies the image's volumes here. */
-  readonly Config?: { readonly Volumes?: object | null };
+  /** The engine copies the image's volumes and environment here. */
+  readonly Config?: { readonly Volumes?: object | null; readonly Env?: readonly string[] | null };
 }
 
 /** Keeps volumes from the engine's own prune. Its failures are logged, and never fail the caller. */

@@ -42,6 +42,7 @@ import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { type LocalVolumes, taskVolumeName } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
+import { admitDatabase } from "./moved-database.ts";
 import { admitNewVolumes, type Declarations } from "./new-volumes.ts";
 import { replaceFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -138,6 +139,7 @@ export class AnonymousVolumes {
         throw new ExecutorError("unavailable", why);
       }
       await admitNewVolumes(this.#volumes, kept, () => this.#compareImages(task, signal), signal);
+      await admitDatabase(this.#volumes, kept, () => this.#readEnv(task, signal), signal);
       // The leader must not learn of a rejected task's volumes, because they would stay mounted after a rollback.
       this.#seen.set(task.id, { label: readKeepLabel(task), targets });
       return kept;
@@ -321,6 +323,12 @@ export class AnonymousVolumes {
       targets.push(...Object.keys(Config?.Volumes ?? {}).map((it) => toTarget(member, it)));
     }
     return targets.map(pathKeyOf);
+  }
+
+  async #readEnv(task: Task, signal: AbortSignal): Promise<readonly string[]> {
+    const main = (await this.#listMembers(task, signal)).find((it) => it.member.kind === "MAIN");
+    const found = main && (await this.#options.engine.findContainer(main.container.Id, signal));
+    return found?.Config?.Env ?? [];
   }
 
   async #listMembers(task: Task, signal: AbortSignal) {

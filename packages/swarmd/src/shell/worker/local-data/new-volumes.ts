@@ -109,7 +109,7 @@ async function findHidden(
 }
 
 /** A blank volume has only the image's files. */
-async function locateFiles(
+export async function locateFiles(
   { markers }: LocalVolumes,
   mount: Mount,
   signal: AbortSignal,
