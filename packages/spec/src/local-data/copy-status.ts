@@ -21,7 +21,7 @@ export type CopyStatus =
 export interface VolumeInspection {
   /** For the query `subpath`, only that part of the volume counts. Earlier releases ignore it. */
   readonly hasFiles: boolean;
-  /** For a directory of the host: whether it has nothing but empty directories. Earlier releases do not say. */
+  /** For a directory of the host: whether it has nothing but empty directories and the entries of the query `ignore`. Earlier releases do not say. */
   readonly isBare?: boolean;
   /** For the query `size`: the disk usage. Earlier releases do not say. */
   readonly bytes?: number;

@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { chmod, lstat, mkdir, mkdtemp, readdir, stat } from "node:fs/promises";
+import { chmod, lstat, mkdir, mkdtemp, readdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
@@ -47,8 +47,13 @@ export interface LocalFiles {
    */
   unpack(archive: Bytes, destination: string, layout: ArchiveLayout): Promise<void>;
   listTree(root: string, filesMax: number): Promise<Tree>;
-  /** False only if the path is missing or an empty directory. */
-  hasFiles(path: string, ignoredNames?: readonly string[]): Promise<boolean>;
+  /**
+   * False only if the path is missing, or has nothing but empty directories and ignored entries. `ignored` has names,
+   * which match at any depth, and paths from the directory, which start with a slash.
+   */
+  hasFiles(path: string, ignored?: readonly string[]): Promise<boolean>;
+  /** Resolves symbolic links. Returns the path itself if that fails. */
+  realPath(path: string): Promise<string>;
 }
 
 export const localFiles: LocalFiles = {
@@ -56,12 +61,20 @@ export const localFiles: LocalFiles = {
   pack,
   unpack,
   listTree: isWindows ? listWindowsTree : listTree,
-  hasFiles: (path, ignoredNames = []) =>
-    readdir(path).then(
-      (names) => names.some((it) => !ignoredNames.includes(it)),
-      ({ code }) => code !== "ENOENT",
-    ),
+  hasFiles: (path, ignored = []) => hasFiles(path, ignored).catch(({ code }) => code !== "ENOENT"),
+  realPath: (path) => realpath(path).catch(() => path),
 };
+
+async function hasFiles(root: string, ignored: readonly string[]): Promise<boolean> {
+  const tails = [""];
+  for (const tail of tails)
+    for (const entry of await readdir(root + tail, { withFileTypes: true })) {
+      if (ignored.includes(entry.name) || ignored.includes(`${tail}/${entry.name}`)) continue;
+      if (!entry.isDirectory()) return true;
+      tails.push(`${tail}/${entry.name}`);
+    }
+  return false;
+}
 
 const gzipMagic = Buffer.of(0x1f, 0x8b);
 const errorCharactersMax = 2000;

@@ -23,11 +23,17 @@ export function fakeLocalFiles(files: Map<string, Uint8Array>): LocalFiles {
   return {
     readArchive: async (path) => read(path),
     pack: async (path) => read(path),
-    hasFiles: async (root, ignoredNames = []) =>
-      [...files.keys()].some(
-        (path) =>
-          `${path}/`.startsWith(`${root}/`) && !ignoredNames.includes(path.slice(root.length + 1)),
-      ),
+    hasFiles: async (root, ignored = []) =>
+      [...files.keys()]
+        .filter((path) => `${path}/`.startsWith(`${root}/`))
+        .map((path) => `${path.slice(root.length)}/`)
+        .some(
+          (tail) =>
+            !ignored.some((it) =>
+              it.startsWith("/") ? tail.startsWith(`${it}/`) : tail.includes(`/${it}/`),
+            ),
+        ),
+    realPath: async (path) => path,
     listTree: async (root) => {
       const below = [...files].filter(([path]) => path === root || path.startsWith(`${root}/`));
       const listed = below.map(([path, { length }]) => ({

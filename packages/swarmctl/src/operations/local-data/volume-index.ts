@@ -28,6 +28,8 @@ export async function loadVolumeIndex(client: ControlClient): Promise<SwarmState
 interface InspectionQuery {
   /** Also measures a path of the host. */
   readonly size?: boolean;
+  /** The entries that `isBare` does not count. */
+  readonly ignore?: readonly string[];
 }
 
 /** Also makes the node report its volumes. Returns undefined if it keeps no markers. */

@@ -10,24 +10,20 @@ import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
 import type { HomeFacts } from "./choose-home.ts";
+import { hasLocalFiles, inspectExcept } from "./home-contents.ts";
 import { type Destination, nameMount, type RelativeMount, resolveIn } from "./relative-mounts.ts";
 
-/** These only keep a directory in version control. */
-const placeholders = [".DS_Store", ".gitignore", ".gitkeep", ".keep"];
-
-export function isProtectedData(mount: RelativeMount, { present }: HomeFacts): boolean {
-  const labeled = { annotations: { labels: toStringMap(mount.owner.spec.annotations?.labels) } };
-  if (mount.isReadOnly || roleOf(labeled, mount) === "scratch") return false;
-  return readSetting(protectDataRow, labeled, present.cluster);
+function toLabeled({ owner }: RelativeMount) {
+  return { annotations: { labels: toStringMap(owner.spec.annotations?.labels) } };
 }
 
-export async function hasOwnFiles(
-  context: CommandContext,
-  mount: RelativeMount,
-  facts: HomeFacts,
-): Promise<boolean> {
-  const ignored = isProtectedData(mount, facts) ? placeholders : [];
-  return await (await context.openLocalFiles()).hasFiles(mount.path, ignored);
+export function isProtected(mount: RelativeMount, { present }: HomeFacts): boolean {
+  return readSetting(protectDataRow, toLabeled(mount), present.cluster);
+}
+
+export function isProtectedData(mount: RelativeMount, facts: HomeFacts): boolean {
+  if (mount.isReadOnly || roleOf(toLabeled(mount), mount) === "scratch") return false;
+  return isProtected(mount, facts);
 }
 
 /** For a new home that is not the checkout. */
@@ -43,8 +39,8 @@ export async function describeEmptyStart(
     const path = resolveIn(home, mount);
     if (home.exempt.includes(mount.owner.name) || facts.data.some(({ name }) => name === path))
       continue;
-    const found = await inspectPath(context, node, path);
-    if (found && (!found.hasFiles || found.isBare)) empty.add(mount.written);
+    const found = await inspectExcept(context, node, path, []);
+    if (found?.hasOwnFiles === false) empty.add(mount.written);
   }
   if (empty.size === 0) return "";
   return `Note: ${nameSome([...empty])} ${empty.size === 1 ? "starts" : "start"} empty on ${home.hostname}. If the project has run on a server, use its files with --home NODE:DIRECTORY\n`;
@@ -60,7 +56,7 @@ export async function checkUnseenFiles(
   const { local, self, stack } = facts;
   const [node] = nodes;
   if (!self || !node || nodes.length > 1 || (node === self && path === mount.path)) return;
-  if (!isProtectedData(mount, facts) || !(await hasOwnFiles(context, mount, facts))) return;
+  if (!isProtectedData(mount, facts) || !(await hasLocalFiles(context, mount.path))) return;
   const [own, used] = await Promise.all([
     inspectPath(context, self, mount.path),
     inspectPath(context, node, path),

@@ -1,9 +1,7 @@
 // Reports, before any change, the files and the data that a stack's tasks would not find.
 
-import { posix } from "node:path";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { nameRisk } from "@swarmkit/spec/admission";
 import type { Problems } from "@swarmkit/spec/compose";
 import { findOutdatedHosts } from "@swarmkit/spec/data-model";
 import {
@@ -15,19 +13,28 @@ import {
   toHostName,
 } from "@swarmkit/spec/directories";
 import { featureTable, isRefused } from "@swarmkit/spec/features";
-import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
+import { nameSome } from "@swarmkit/spec/parse";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { inspectPath } from "../../operations/local-data/volume-index.ts";
 import type { Risk } from "../../operations/risks.ts";
 import { wasUploaded } from "../load/upload-binds.ts";
 import { unfoldPresent } from "../plan/pod-parts.ts";
 import { byName, ofStack } from "../present.ts";
-import { checkUnseenFiles, hasOwnFiles, isProtectedData } from "./check-checkout.ts";
+import { checkUnseenFiles, isProtectedData } from "./check-checkout.ts";
+import { findGaps, type Gap, reportGaps } from "./check-files.ts";
 import { checkIdentity, findWritten, isRenamed } from "./check-identity.ts";
-import { findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
-import { type Destination, nameMount, type RelativeMount, resolveIn } from "./relative-mounts.ts";
+import { findLastNode, findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
+import { formatCopy } from "./copy-command.ts";
+import { type Contents, inspectContents, inspectExcept } from "./home-contents.ts";
+import {
+  type Destination,
+  isPlainlyRelative,
+  nameMount,
+  offerUpload,
+  type RelativeMount,
+  resolveIn,
+} from "./relative-mounts.ts";
 
 interface HomeChange {
   readonly before: StackHome;
@@ -43,7 +50,7 @@ export async function checkHome(
   facts: HomeFacts,
   problems: Problems,
 ): Promise<{ readonly doubtful: readonly Destination[]; readonly risks: readonly Risk[] }> {
-  const risks: Risk[] = [];
+  const gaps: Gap[] = [];
   const doubtful: Destination[] = [];
   const { home, isForced } = change;
   const { present, relative, stack } = facts;
@@ -93,7 +100,7 @@ export async function checkHome(
         checkSpread(destination, facts, problems) ?? checkCopy(destination, path, facts, problems);
       const named = nodes.filter((it) => hosts?.includes(toHostName(it).hostname));
       if (hosts) doubtful.push({ ...destination, nodes: named });
-      else risks.push(...(await checkFiles(context, destination, facts, problems)));
+      else gaps.push(...(await findGaps(context, destination, home.relativePaths, facts)));
       // The files of an earlier home have been left on purpose.
       const isLeft =
         home.movedPaths.has(mount.path) || findOutdatedHosts(facts.state, path, stack).size > 0;
@@ -102,6 +109,7 @@ export async function checkHome(
       await checkIdentity(context, destination, facts, problems);
     }
   }
+  const risks = await reportGaps(context, gaps, facts, problems);
   return { doubtful: doubtful.filter(({ nodes }) => nodes.length > 0), risks };
 }
 
@@ -139,7 +147,7 @@ function checkCopy(
     remedy:
       reached.length > 1
         ? "choose a copy with deploy.placement.constraints: [node.hostname == NODE]"
-        : `keep the service there, with the constraint node.hostname == ${source} and without --home, or copy them from ${source} while nothing writes to them: ${formatCopy(from, target, path)}; --lenient then uses the files that are on ${target}`,
+        : `keep the service there, with the constraint node.hostname == ${source} and without --home, or copy them from ${source} while nothing writes to them: ${formatCopy({ from, host: target, to: path })}; --lenient then uses the files that are on ${target}`,
   });
   return isUnchanged ? [] : [target];
 }
@@ -170,69 +178,6 @@ function checkSpread(
   return outdated;
 }
 
-async function checkFiles(
-  context: CommandContext,
-  { mount, nodes, path }: Destination,
-  facts: HomeFacts,
-  problems: Problems,
-): Promise<readonly Risk[]> {
-  const { data, self, stack, state } = facts;
-  const had = data.filter((it) => it.name === path);
-  const hasIt = (node: Node): boolean => had.some(({ nodeId }) => nodeId === node.id);
-  const last = findLastNode(facts, mount, path);
-  const leavesData = last !== undefined && !nodes.some(hasIt);
-  // Replicas follow data that has moved, and this host's files may be the outdated ones.
-  const hasMoved = findOutdatedHosts(state, path, stack).size > 0;
-  if (hasMoved && last && !leavesData && fitsOnOneNode(mount.owner.spec)) return [];
-  const isSource = (node: Node): boolean => !leavesData && node === self && path === mount.path;
-  const others = nodes.filter((node) => !hasIt(node) && !isSource(node));
-  if (others.length === 0) return [];
-  if (!leavesData && !(await hasOwnFiles(context, mount, facts))) return [];
-  const answers = await Promise.all(others.map((node) => inspectPath(context, node, path)));
-  // A node that cannot answer is mentioned once, when the path is new.
-  const lacking = others.filter(
-    (_, at) => !(answers[at]?.hasFiles ?? (had.length > 0 && !leavesData)),
-  );
-  const [first] = lacking.map(nodeName);
-  if (first === undefined) return [];
-  const isCertain = answers.some((it) => it?.hasFiles === false);
-  const origin = leavesData ? path : mount.path;
-  const copy = formatCopy(origin, first, path);
-  const hint =
-    had.length === 0 && path !== mount.path
-      ? `if the Compose file has moved, name its directory with --home ${first}:DIRECTORY; otherwise `
-      : "";
-  const isLacking = isCertain && lacking.length === nodes.length;
-  // --lenient has always deployed without the checkout's files.
-  if (isLacking && had.length === 0 && !facts.isLenient && isProtectedData(mount, facts)) {
-    const { name } = mount.owner;
-    const reason = `service ${name} will not see the files in this checkout's ${mount.written}, because ${path} on ${first} starts empty`;
-    const remedy = `if a server has the project's files, add --home NODE:DIRECTORY; otherwise copy them while nothing writes to them: ${copy}`;
-    return [{ risk: nameRisk("drop", name, mount.target), reason, remedy }];
-  }
-  const isFatal = isLacking && isPlainlyRelative(mount);
-  problems[isFatal ? "cannot" : "warn"](mount.place, {
-    what: `${nameMount(mount)} ${isCertain ? "has no files" : "may be missing"} on ${nameSome(lacking.map(nodeName))}`,
-    why: `the service mounts ${path} there, and the files are on ${leavesData ? nodeName(last) : "this host"}`,
-    remedy: `${hint}${offerUpload(mount)}copy them while nothing writes to them: ${copy}${isFatal ? "; --lenient deploys without them" : ""}`,
-  });
-  return [];
-}
-
-/** Keeps owners and modes, and refuses a target with files, which would mix with the copied ones. */
-function formatCopy(from: string, host: string, to: string): string {
-  const isRenamed = posix.basename(from) !== posix.basename(to);
-  const parent = formatShellLine([isRenamed ? to : posix.dirname(to)]);
-  const source = formatShellLine([posix.dirname(from), posix.basename(from)]);
-  // The path may be a symbolic link, which is followed. The links inside a directory are not.
-  const pack = isRenamed
-    ? `sudo tar -cf - -C ${formatShellLine([from])} .`
-    : `if sudo test -d ${formatShellLine([from])}; then sudo tar -cf - -C ${source}/.; else sudo tar -chf - -C ${source}; fi`;
-  const check = `if sudo ls -A ${formatShellLine([to])} 2>/dev/null | grep -q .; then echo the target has files, so move it away first; exit 1; fi`;
-  const unpack = `${check}; sudo mkdir -p ${parent} && sudo tar --numeric-owner -xf - -C ${parent}`;
-  return `${pack} | ${formatShellLine(["ssh", host, unpack])}`;
-}
-
 /** The user copies the files to a new home, once no task writes to them. Returns whether the mount's data moves. */
 async function checkMove(
   context: CommandContext,
@@ -254,9 +199,12 @@ async function checkMove(
   const what = `${nameMount(mount)} cannot move to ${to} on ${home.hostname}`;
   const source = findLastNode(facts, mount, from) ?? findHost(present.nodes, before);
   const origin = source ? nodeName(source) : before.hostname;
-  const copy = `copy the files from ${origin}: ${formatCopy(from, home.hostname, to)}`;
-  const found = target && (await inspectPath(context, target, to));
-  const left = source && (await inspectPath(context, source, from));
+  const judge = (it: Contents | undefined): Contents | undefined =>
+    it && isProtectedData(mount, facts) ? { ...it, hasFiles: it.hasOwnFiles } : it;
+  const found = judge(target && (await inspectContents(context, target, to, home.relativePaths)));
+  const skipped = found?.filled ?? [];
+  const left = judge(source && (await inspectExcept(context, source, from, skipped)));
+  const copy = `copy the files from ${origin}: ${formatCopy({ from, host: home.hostname, to, skipped })}`;
   // A directory that has had files may only lack its disk.
   const isUnused =
     source && left?.hasFiles === false && !findWritten(facts, source, from)?.identity;
@@ -288,22 +236,6 @@ async function checkMove(
   return true;
 }
 
-function findLastNode(facts: HomeFacts, { owner }: RelativeMount, path: string): Node | undefined {
-  const [last] = findLastWrites(facts, owner.name, path);
-  return facts.present.nodes.find(({ id }) => id === last?.nodeId);
-}
-
 function mountsPath({ spec }: Task, path: string): boolean {
   return spec.container?.mounts.some((it) => hostPathOf(it) === path) === true;
-}
-
-/** False for a device and for a path that starts with a variable. Those deploy without --lenient. */
-function isPlainlyRelative({ part, target, written }: RelativeMount): boolean {
-  return !written.startsWith("/") && part.bindSources.some((it) => it.target === target);
-}
-
-function offerUpload({ isReadOnly, written }: RelativeMount): string {
-  return isReadOnly && written.startsWith(".")
-    ? "use --upload-binds to send it to the nodes, or "
-    : "";
 }

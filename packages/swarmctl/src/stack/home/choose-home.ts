@@ -41,6 +41,15 @@ export function findLastWrites(
   });
 }
 
+export function findLastNode(
+  facts: HomeFacts,
+  { owner }: RelativeMount,
+  path: string,
+): Node | undefined {
+  const [last] = findLastWrites(facts, owner.name, path);
+  return facts.present.nodes.find(({ id }) => id === last?.nodeId);
+}
+
 /** A workstation can share a node's name, or its private address, but hardly both. */
 export async function findSelf(
   context: CommandContext,

@@ -138,3 +138,14 @@ export interface Destination {
   /** The nodes that can get a task. */
   readonly nodes: readonly Node[];
 }
+
+/** False for a device and for a path that starts with a variable. Those deploy without --lenient. */
+export function isPlainlyRelative({ part, target, written }: RelativeMount): boolean {
+  return !written.startsWith("/") && part.bindSources.some((it) => it.target === target);
+}
+
+export function offerUpload({ isReadOnly, written }: RelativeMount): string {
+  return isReadOnly && written.startsWith(".")
+    ? "use --upload-binds to send it to the nodes, or "
+    : "";
+}

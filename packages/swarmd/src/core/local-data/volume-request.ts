@@ -42,7 +42,14 @@ const requests = {
     isAudited: true,
   },
   inspect: {
-    query: { outer: "text?", size: "flag?", subpath: "text?", tasks: "flag?", except: "list?" },
+    query: {
+      outer: "text?",
+      size: "flag?",
+      subpath: "text?",
+      tasks: "flag?",
+      except: "list?",
+      ignore: "list?",
+    },
   },
   freeze: { query: { move: "text" } },
   handover: {

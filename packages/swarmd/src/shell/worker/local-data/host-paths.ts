@@ -99,13 +99,21 @@ export async function hasFilesAt(disk: Disk, volume: string, subpath: string): P
 
 const bareEntriesMax = 100;
 
-/** Whether the directory has only empty directories, which is what an engine leaves where a container's path was missing. */
-export async function isBareTree(disk: Disk, root: string): Promise<boolean> {
-  const paths = [root];
-  for (const path of paths)
-    for await (const { name } of await disk.opendir(path)) {
-      const isDirectory = (await disk.stat(join(path, name))).isDirectory();
-      if (!isDirectory || paths.push(join(path, name)) > bareEntriesMax) return false;
+/**
+ * Whether the directory has only empty directories, which is what an engine leaves where a container's path was missing.
+ * `ignored` has names, which match at any depth, and paths from the root, which start with a slash.
+ */
+export async function isBareTree(
+  disk: Disk,
+  root: string,
+  ignored: readonly string[] = [],
+): Promise<boolean> {
+  const tails = [""];
+  for (const tail of tails)
+    for await (const { name } of await disk.opendir(join(root, tail))) {
+      if (ignored.includes(name) || ignored.includes(`${tail}/${name}`)) continue;
+      const isDirectory = (await disk.stat(join(root, tail, name))).isDirectory();
+      if (!isDirectory || tails.push(`${tail}/${name}`) > bareEntriesMax) return false;
     }
   return true;
 }

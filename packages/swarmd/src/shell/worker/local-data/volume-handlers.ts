@@ -65,7 +65,9 @@ export const handlers: Handlers = {
       const found = await inspectPath(disk, path);
       const identity = found.pathType === "missing" ? "" : await identifyDirectory(disk, path);
       const contents = {
-        isBare: found.pathType === "directory" && (await isBareTree(disk, path).catch(() => false)),
+        isBare:
+          found.pathType === "directory" &&
+          (await isBareTree(disk, path, query.ignore).catch(() => false)),
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
         isReadOnly: await disk.isReadOnly(path),
         mountPoint: findMountPoint(disk, real),
