@@ -1,8 +1,9 @@
 // At a mount's first use, the home is compared with the checkout.
 import { expect, test } from "vitest";
-import { AnsweringHosts, namesake, server } from "./directory-hosts.ts";
+import { AnsweringHosts, namesake, server, web } from "./directory-hosts.ts";
 
 const home = "/srv/home";
+const unplaced = "deploy: {placement: {constraints: [node.labels.a==b]}}";
 const toFiles = (names: string) => Object.fromEntries(names.split(" ").map((it) => [it, "1"]));
 
 async function start(present = "", defaults = "safe") {
@@ -102,4 +103,20 @@ test("a home does not move to a new clone without its data", async () => {
   const compose = "services: {s0: {image: i0, volumes: ['./data:/d']}}";
   const output = await hosts.ctl("stack deploy --home node-2:/srv/clone", compose, namesake, 1);
   expect(output).toContain("that path has no files");
+});
+
+test("a service that no node can run yet is compared with its home", async () => {
+  const { hosts } = await start();
+  const files = { "compose.yaml": web("./data", unplaced), "data/m": "1" };
+  const { stderr } = await hosts.run({ line: "stack deploy --detach", files, checkout: namesake });
+  expect(stderr).toContain("--accept-risk drop:shop_web:/data");
+});
+
+test("a refusal that advises --lenient for another reason shows the risk", async () => {
+  const { hosts } = await start();
+  await hosts.ctl("stack deploy", "services: {edge: {image: edge}}");
+  const compose = web("./data").replace("{web", `{edge: {image: edge, ${unplaced}}, web`);
+  const files = { "compose.yaml": compose, "data/m": "1" };
+  const { stderr } = await hosts.run({ line: "stack deploy", files, checkout: namesake });
+  expect(stderr).toMatch(/Risk: service shop_web will not see the files.*--lenient/s);
 });

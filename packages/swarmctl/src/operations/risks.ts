@@ -33,8 +33,7 @@ export async function confirmRisks(
   const [last, names] = [open.at(-1), [...new Set(open.map(({ risk = "" }) => risk))]];
   if (last === undefined) return acceptedRisks;
   if (confirm === undefined) {
-    // A warning would say that the change has gone ahead.
-    for (const it of open.slice(0, -1)) context.tell(`Risk: ${toPrintable(formatFinding(it))}\n`);
+    tellRisks(context, open.slice(0, -1));
     const remedy = [last.remedy, adviseAcceptance(names)].filter(Boolean).join("; ");
     throw new CliError("failed", { what, why: last.reason, remedy });
   }
@@ -43,6 +42,11 @@ export async function confirmRisks(
     return [...acceptedRisks, ...names];
   const remedy = `follow the advice above; ${adviseAcceptance(names)}`;
   throw new CliError("failed", { what, why: "you did not accept the risk", remedy });
+}
+
+/** For a change that fails. A warning would say that it has gone ahead. */
+export function tellRisks({ tell }: Pick<RiskContext, "tell">, risks: readonly Risk[]): void {
+  for (const it of risks) tell(`Risk: ${toPrintable(formatFinding(it))}\n`);
 }
 
 /** For a dry run, which needs no consent. */

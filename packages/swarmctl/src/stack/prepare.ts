@@ -8,6 +8,7 @@ import { identifyUser, warnOfExpiry } from "../operations/caller-rights.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
+import { tellRisks } from "../operations/risks.ts";
 import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
 import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./adopt/adoption.ts";
 import { checkDrift } from "./adopt/check-drift.ts";
@@ -124,8 +125,34 @@ async function prepareStack(
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
-  const { adoption, compose, data, home, loaded, parts, profiles, recordHome, stack, ...placed } =
-    await loadStack(context, flags, name);
+  const loaded = await loadStack(context, flags, name);
+  return await planLoadedStack(context, flags, loaded, built).catch((error: unknown) => {
+    // The error may advise --lenient, which would waive the home's risks before the user has seen them.
+    tellRisks(
+      context,
+      loaded.risks?.filter((it) => !context.acceptedRisks?.includes(it.risk ?? "")) ?? [],
+    );
+    throw error;
+  });
+}
+
+async function planLoadedStack(
+  context: CommandContext,
+  flags: PrepareFlags,
+  {
+    adoption,
+    compose,
+    data,
+    home,
+    loaded,
+    parts,
+    profiles,
+    recordHome,
+    stack,
+    ...placed
+  }: LoadedStack,
+  built: BuiltImages,
+): Promise<Prepared> {
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
   if (parts.services.some(({ build }) => build !== undefined)) {

@@ -4,7 +4,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { adviseAcceptance, nameRisk } from "@swarmkit/spec/admission";
 import type { Problems } from "@swarmkit/spec/compose";
 import { findOutdatedHosts } from "@swarmkit/spec/data-model";
-import { fitsOnOneNode, isWithin } from "@swarmkit/spec/directories";
+import { fitsOnOneNode, isWithin, type StackHome } from "@swarmkit/spec/directories";
 import { nameSome } from "@swarmkit/spec/parse";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -38,14 +38,17 @@ export interface Gap extends Pick<Destination, "mount" | "path"> {
 /** A global service can lack its files on every node. The next deployment names the others. */
 const copiedNodesMax = 3;
 
-/** Only a mount's first use on a node is checked. `mounted` has the paths of the stack's mounts. */
+/** Only a mount's first use on a node is checked. */
 export async function findGaps(
   context: CommandContext,
-  { mount, nodes, path }: Destination,
-  mounted: readonly string[],
+  { mount, nodes: eligible, path }: Destination,
+  home: StackHome,
   facts: HomeFacts,
 ): Promise<readonly Gap[]> {
-  const { data, self, stack, state } = facts;
+  const { data, present, self, stack, state } = facts;
+  // A task that waits for a label, or for the end of a drain, starts at the home without another deployment.
+  const isWaiting = eligible.length === 0 && !home.exempt.includes(mount.owner.name);
+  const nodes = isWaiting ? present.nodes.filter(({ id }) => id === home.nodeId) : eligible;
   const had = data.filter((it) => it.name === path);
   const hasIt = (node: Node): boolean => had.some(({ nodeId }) => nodeId === node.id);
   const last = findLastNode(facts, mount, path);
@@ -58,7 +61,7 @@ export async function findGaps(
   if (others.length === 0 || !(source || (await hasLocalFiles(context, mount.path)))) return [];
   const isNew = had.length === 0;
   const compare = async (node: Node) => {
-    const found = await inspectContents(context, node, path, mounted);
+    const found = await inspectContents(context, node, path, home.relativePaths);
     const { filled = [], hasFiles = false, hasOwnFiles = false } = found ?? {};
     // A node that cannot answer is mentioned once, when the path is new.
     if (hasOwnFiles || !(found || isNew || source)) return [];

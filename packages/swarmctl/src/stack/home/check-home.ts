@@ -100,7 +100,7 @@ export async function checkHome(
         checkSpread(destination, facts, problems) ?? checkCopy(destination, path, facts, problems);
       const named = nodes.filter((it) => hosts?.includes(toHostName(it).hostname));
       if (hosts) doubtful.push({ ...destination, nodes: named });
-      else gaps.push(...(await findGaps(context, destination, home.relativePaths, facts)));
+      else gaps.push(...(await findGaps(context, destination, home, facts)));
       // The files of an earlier home have been left on purpose.
       const isLeft =
         home.movedPaths.has(mount.path) || findOutdatedHosts(facts.state, path, stack).size > 0;
