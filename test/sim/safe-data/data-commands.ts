@@ -225,6 +225,10 @@ export class DataCommands {
     const wasMounted = owner?.previousSpec?.task.container?.mounts.some((it) => it.target === path);
     if (owner && (findHoldReason(owner) || (wasMounted && !this.#world.isSettled(owner))))
       return true;
+    const isHeldOn = (it: Service) =>
+      findHoldReason(it) &&
+      it.previousSpec?.task.container?.mounts.some((m) => m.source === source);
+    if (source !== "" && this.#world.services.some(isHeldOn)) return true;
     // The files of a task that predates the switch pass to the kept volume of their path.
     const isKept = (mount: { path: string; source: string }) =>
       source === "" && mount.path === path && mount.source.startsWith(`${service}-anon.`);

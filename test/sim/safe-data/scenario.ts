@@ -75,6 +75,7 @@ export class Scenario {
       for (const { spec } of world.services.filter((it) => findHoldReason(it) !== undefined))
         await this.do(`ctl accept service ${verb} -d ${spec.annotations.name}`);
     for (const service of world.services) await this.#declareVolume(service);
+    for (const service of world.services) await this.#giveUpTakeOver(service);
     for (const service of world.services) await this.#acceptEmptied(service);
     for (const service of world.services) await this.#bringTogether(service);
     const findStuck = () =>
@@ -98,6 +99,14 @@ export class Scenario {
     if (!isRejected || this.#isRunning(service)) return;
     const line = toCommand(spec.annotations.name, { [imageVolume]: "anonymous" }, spec);
     await this.#user.run(line, "accept");
+  }
+
+  /** An accepted second writer can fill a volume before it has taken over an anonymous one. The user then follows the advice. */
+  async #giveUpTakeOver(service: Service): Promise<void> {
+    const tasks = this.world.view.find("task", { by: "service", serviceId: service.id });
+    const isAdvised = tasks.some(({ status }) => status.err.includes("roll the service back"));
+    if (isAdvised && !this.#isRunning(service))
+      await this.do(`ctl accept service rollback -d ${service.spec.annotations.name}`);
   }
 
   /** A restore on another host, or an accepted risk, can part a replica's data. The user then follows the advice. */
