@@ -440,6 +440,16 @@ test.each([
     "safe; file accept web /a=/mnt/share/files host=h3; wait 4; flags script solo /a=/mnt/share/files:ro host=h2; file script db /a=/mnt/share/files:ro mode=global",
     { refused: 0 },
   ],
+  [
+    "a service that gets an earlier name again stays with the directory that it has moved to",
+    "files h3 /srv/files; file accept db /a=/srv/files; safe; file accept db rename=store; file yes store rename=db; ctl accept service move shop_db.1 h3 --no-copy; file accept db rename=store",
+    { started: 5 },
+  ],
+  [
+    "a kept volume that a running task's own one displaces is an old copy",
+    "safe; file accept db /a=part image=store; flags accept solo /a=part /c=own; flags yes db /b=own; file yes db roles=/b=scratch; writing ctl yes stack rm shop; deploy accept; file yes db roles=/a=scratch",
+    { accepted: 5 },
+  ],
   ...["spare", "anonymous", "/srv/files"].map((source) => [
     `a replica that writes ${source} as it stops does not return to a failed host's first file`,
     `safe; flush; file accept db /c=${source}; wait 4; write; power-off h1; wait 45`,

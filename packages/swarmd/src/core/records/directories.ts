@@ -216,14 +216,14 @@ export function releaseHomeVolumes(store: Batch, before: Service, after: Service
     store.update((tx) => changeRecord(tx, homeRecords, stack, { volumes }));
 }
 
-/** The records of removed services and replicas follow a project's path, so that every name leads to the copy last in use. */
+/** The records of removed services and replicas follow a project's path or protected data, so that every name leads to the copy last in use. */
 function moveIdleRecords(
   tx: WriteTransaction,
   user: DirectoryUser,
   last: DirectoryRecord,
   host: HostName,
 ): void {
-  if (!isProjectPath(tx, user, last.path)) return;
+  if (!isProjectPath(tx, user, last.path) && !protectsData(tx, findLabels(tx, user))) return;
   const tasks = tx.find("task", { by: "service", serviceId: user.serviceId }).filter(isWanted);
   const active = new Set(tasks.map((it) => toKey(tx, it, last.path)));
   const { service } = findServiceAndStack(tx, user);

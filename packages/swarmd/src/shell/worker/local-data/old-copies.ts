@@ -29,7 +29,7 @@ export async function provideOldCopy(
   return volume.Mountpoint;
 }
 
-/** Moves a volume's files and its marker to a new old copy. The volume is left empty, also by a repetition after a crash. */
+/** Moves a volume's files to a new old copy. The volume is left empty, also by a repetition after a crash. */
 export async function setAside(
   host: VolumeHost,
   name: string,
@@ -41,7 +41,9 @@ export async function setAside(
     const keptName = toKeptName(name, disk.randomHex(4));
     const kept = await provideOldCopy(host, keptName, { copyOf: name, reason });
     await disk.rename(directory, kept);
-    if (await disk.readFileIfAny(markerPath(directory)))
+    // A marker that still calls the files current would hide the old copy.
+    if (reason === "unmounted") await disk.removeFileIfAny(markerPath(directory));
+    else if (await disk.readFileIfAny(markerPath(directory)))
       await disk.rename(markerPath(directory), markerPath(kept));
     await guardian?.inherit(name, keptName);
     await guardian?.unguard(keptName);
