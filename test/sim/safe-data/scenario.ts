@@ -246,7 +246,7 @@ export class Scenario {
     const { exitCode, text } = await this.#user.run(line, manner);
     const [, replica] = /^service move (\S+) .*--no-copy/.exec(line) ?? [];
     // After a timeout, the move continues. It also stands if the task then fails to run on the target.
-    const isMoved = exitCode === 0 || exitCode === 9 || text.includes(`${replica} moved to `);
+    const isMoved = exitCode === 0 || exitCode === 9 || text.includes(" has moved, but ");
     if (replica && isMoved) this.world.replicas.moveWithoutData(replica);
   }
 

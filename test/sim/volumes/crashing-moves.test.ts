@@ -46,6 +46,7 @@ test.each([
     const { world, files, source, exitCode, stderr } = await move(line, volume, Infinity);
     expect(exitCode, stderr).toBe(code);
     expect(stderr.includes("copying")).toBe(!line.includes("--no-copy"));
+    expect(stderr).not.toMatch(/moved to|volume rm/);
     const [, advice = ""] = stderr.split("to move it back");
     await world.ctl(
       ...[...advice.matchAll(/'swarmctl (.*?)'/g)].map(([, command = ""]) => command),
@@ -57,4 +58,5 @@ test.each([
 test("a move succeeds if the task stays up after one crash", async () => {
   const { world, crashed, exitCode, stderr } = await move("service move db.1 TARGET", "data", 1);
   expect([exitCode, crashed.size, world.list().length], stderr).toEqual([0, 1, 1]);
+  expect(stderr).toMatch(/to stay up.*moved to.*volume rm/s);
 });

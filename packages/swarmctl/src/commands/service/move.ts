@@ -167,12 +167,11 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
       remedy: "stop any external scheduler of the service, and try again",
     });
   }
-  const lines = move.phase === "done" ? [describeMove(key, move, nodeNames).text] : [];
-  if (!isQuiet)
-    context.tell(
-      [...lines, ...describeOldCopies(move, nodeNames)].map((line) => `${line}\n`).join(""),
-    );
+  const tell = (lines: readonly string[]): void => {
+    if (!isQuiet) context.tell(lines.map((line) => `${line}\n`).join(""));
+  };
   if (move.phase === "failed") {
+    tell(describeOldCopies(move, nodeNames));
     const remedy = await locateData(context, move, nodeNames);
     throw new CliError("failed", { what: `cannot move ${key}`, why: move.error, remedy });
   }
@@ -181,9 +180,11 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
     move.error === ""
       ? await watchMoved(context, [moved], isQuiet)
       : { ...moved, replica: key, why: move.error };
-  if (crash === undefined) return;
+  const copies = describeOldCopies(move, nodeNames, crash !== undefined);
+  if (crash === undefined) return tell([describeMove(key, move, nodeNames).text, ...copies]);
+  tell(copies);
   throw new CliError("not-converged", {
-    what: `${crash.replica} is not running`,
+    what: `${crash.replica} has moved, but is not running`,
     why: crash.why,
     remedy: adviseMoveBack(crash, nodeNames),
   });

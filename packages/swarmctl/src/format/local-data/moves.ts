@@ -52,8 +52,12 @@ export function adviseMoveBack(
   return `${why}; to move it back, run ${activate}'${move}'`;
 }
 
-/** Tells which old copies a finished move has left, and how to remove them. */
-export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): readonly string[] {
+/** Tells which old copies a finished move has left, and how to remove them, unless its task is down and may need them. */
+export function describeOldCopies(
+  move: MoveRecord,
+  nodeNames: NamesById,
+  isDown = false,
+): readonly string[] {
   if (!isMoveOver(move)) return [];
   const unique = move.keptOnlyAs;
   const redundant = move.keptAs.filter((name) => !unique.includes(name));
@@ -71,7 +75,7 @@ export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): reado
       `The data that the copy replaced is in no other copy, and is kept on ${target} in volume ${name}; to put it back, run '${formatRevertCommand(name, target)}'`,
   );
   return places
-    .filter(({ volumes }) => volumes.length > 0)
+    .filter(({ volumes }) => volumes.length > 0 && !isDown)
     .map(({ nodeId, volumes, what }) => {
       const node = nodeNames.get(nodeId) ?? nodeId;
       const command = `swarmctl volume rm --node ${formatShellLine([node])} ${volumes.join(" ")}`;

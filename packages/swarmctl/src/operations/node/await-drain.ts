@@ -27,9 +27,8 @@ import { type PollResult, poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";
 
 interface Outcome {
-  readonly lines: readonly string[];
   readonly failure: string | undefined;
-  /** The drain's finished moves. */
+  /** The finished moves. */
   readonly moves: readonly Stored<MoveRecord>[];
   /** Printed if the drain has succeeded. */
   readonly ends: readonly string[];
@@ -43,14 +42,19 @@ export async function awaitDrain(
 ): Promise<void> {
   const options = { operation: "the drain", isQuiet };
   const outcome = await poll(context, options, () => check(context, nodeIds));
-  const { failure, moves, nodeNames } = outcome;
+  const { failure, nodeNames } = outcome;
+  const moves = outcome.moves.filter(({ record }) => record.isDrain);
+  const crash = failure === undefined ? await watchMoved(context, moves, isQuiet) : undefined;
   const tell = (lines: readonly string[]): void => {
     if (!isQuiet) context.tell(lines.map((line) => `${line}\n`).join(""));
   };
-  tell(outcome.lines);
+  for (const { key, record } of outcome.moves) {
+    const isDown = key === crash?.key || (record.phase === "done" && record.error !== "");
+    if (!isDown) tell([describeMove(key, record, nodeNames).text]);
+    tell(describeOldCopies(record, nodeNames, isDown));
+  }
   const what = "the drain is incomplete";
   if (failure === undefined) {
-    const crash = await watchMoved(context, moves, isQuiet);
     if (crash === undefined) return tell(outcome.ends);
     const why = `${crash.replica} has moved, but is not running: ${crash.why}`;
     throw new CliError("failed", { what, why, remedy: adviseMoveBack(crash, nodeNames) });
@@ -76,7 +80,7 @@ async function check(
   const reopened = nodes.find(({ spec }) => spec.availability !== "DRAIN");
   if (reopened) {
     const failure = `${nodeName(reopened)} is no longer drained`;
-    return { result: { lines: [], failure, moves: [], ends: [], nodeNames } };
+    return { result: { failure, moves: [], ends: [], nodeNames } };
   }
   // A node that is down never reports that its tasks have stopped.
   const up = nodes.filter(({ status }) => status.state !== "DOWN");
@@ -104,10 +108,6 @@ async function check(
     ...(await describeTasks(context, up, { isAccountedFor, hasFailed: failed.length > 0 })),
   ];
   if (lines.length > 0) return { lines };
-  const summary = moves.flatMap(({ key, record }) => [
-    describeMove(key, record, nodeNames).text,
-    ...describeOldCopies(record, nodeNames),
-  ]);
   const ends = nodes.map((node) =>
     up.includes(node)
       ? `${nodeName(node)} is drained`
@@ -115,9 +115,8 @@ async function check(
   );
   return {
     result: {
-      lines: summary,
       failure: describeFailure(failed),
-      moves: moves.filter(({ record }) => record.isDrain),
+      moves,
       ends,
       nodeNames,
     },
