@@ -434,6 +434,16 @@ test.each([
       `safe; file accept web /c=${source} host=h3; flags script solo /a=${source}:ro host=h2; file script db /a=${source}:ro mode=global`,
       { refused: 2, started: 1 },
     ],
+    [
+      `nor is a reader of ${source} while it or the writer has no replicas`,
+      `safe; file accept web /a=${source} host=h3; wait 4; flags script solo /a=${source}:ro host=h2 replicas=0; flags script web replicas=0; flags script solo /a=${source}:ro host=h2`,
+      { refused: 2, started: 1 },
+    ],
+    ...["host=h2", "mode=global"].map((place) => [
+      `nor is a reader of ${source} with ${place} whose writer comes later`,
+      `safe; file accept db /a=${source}:ro ${place}; wait 4; file script web /a=${source} host=h3; file accept web /a=${source} host=h3; file script web version=2`,
+      { refused: 2, accepted: 1 },
+    ]),
   ]),
   [
     "a reader of a share runs apart from its writer",

@@ -158,8 +158,21 @@ test("a volume's first writer needs consent if its running reader could not foll
     `service create --name ${name} --volume ${mount} --constraint node.hostname==${host} box`;
   await world.ctl("cluster update --defaults safe", create("web", "data:/a:ro", "h2"));
   const { exitCode, stderr } = await world.run({ line: create("db", "data:/b", "h1") });
-  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("web could not start again")]);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("web would lack what db writes")]);
   await world.ctl(create("db", "data:/b", "h2"));
+});
+
+test.each([
+  ["/var/log/app", { placement: { constraints: ["node.hostname==h3"] } }],
+  ["data", { replicas: 3, placement: { max_replicas_per_node: 1 } }],
+])("a global agent reads each node's %s without consent", async (source, deploy) => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const labels = { "swarmkit.ts.mounts": "/a=shared" };
+  await world.deploy({
+    web: { image: "box", volumes: [`${source}:/a`], deploy: { ...deploy, labels } },
+    agent: { image: "agent", volumes: [`${source}:/a:ro`], deploy: { mode: "global" } },
+  });
 });
 
 test.each(["node.hostname==h2", "node.labels.db==1"])(

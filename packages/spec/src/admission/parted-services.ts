@@ -2,14 +2,13 @@
 
 import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
-import { hostPathOf, isOnOwnDisk, listParents } from "../local-data/directories.ts";
+import { fitsOnOneNode, hostPathOf, isOnOwnDisk, listParents } from "../local-data/directories.ts";
 import { findNodeOf, listDirectories } from "../local-data/directory-locator.ts";
-import { isTemplated } from "../local-data/local-volumes.ts";
+import { isLogPath, isTemplated } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { listCopies } from "../local-data/volume-index.ts";
 import { nameSome } from "../parse/index.ts";
 import { programOf } from "../pods/writers.ts";
-import { isCronJob } from "../policies/cron-policies.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -17,22 +16,24 @@ import { nodeName } from "../text/names.ts";
 import { describeSource, isOnHost, mountsOf, storageOf, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
-import { areApart, comparedServicesMax, listSharedVolumes } from "./volume-rules.ts";
+import { areApart, comparedServicesMax } from "./volume-rules.ts";
 
 export function findPartedServices(
   change: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  const mounts = isActive(change.after) ? listLocalData(change.after) : [];
-  return [
-    ...mounts.flatMap((mount) => findLack(change, mount, proposal) ?? []),
-    ...findStrandedReaders(change, proposal),
-  ];
+  const { after } = change;
+  return (isCompared(after) ? listLocalData(after) : []).flatMap((mount) => {
+    const writers = listWriters(after, mount, proposal);
+    const isNew = writers.length > 0 && isNewUse(change, mount, writers, proposal);
+    const lack = isNew ? findLack(after, mount, writers, proposal) : undefined;
+    return lack ?? findStrandedReader(change, mount, proposal) ?? [];
+  });
 }
 
-function isActive(spec: ServiceSpec): boolean {
-  if (ownerIdOf(spec) !== undefined || spec.globalJob !== undefined) return false;
-  return spec.replicated?.replicas !== 0 || isCronJob(spec);
+/** A service without replicas counts, because its files stay, and nothing asks when it is scaled up. */
+function isCompared(spec: ServiceSpec): boolean {
+  return ownerIdOf(spec) === undefined && spec.globalJob === undefined;
 }
 
 function listLocalData(spec: ServiceSpec): readonly Mount[] {
@@ -45,6 +46,16 @@ function listWritten(spec: ServiceSpec): readonly string[] {
   return listLocalData(spec).flatMap((it) => (it.readonly ? [] : storageOf(it)));
 }
 
+function listRead(spec: ServiceSpec): readonly string[] {
+  return listLocalData(spec).flatMap((it) => (it.readonly ? storageOf(it) : []));
+}
+
+function listWriters(spec: ServiceSpec, mount: Mount, proposal: Proposal): readonly ServiceSpec[] {
+  return listEnclosing(mount)
+    .flatMap((key) => proposal.findSpecs(listWritten, key).slice(0, comparedServicesMax))
+    .filter((it) => it.annotations.name !== spec.annotations.name && isCompared(it));
+}
+
 /** Returns the mount's volume, or its path and the directories around it. */
 function listEnclosing(mount: Mount): readonly string[] {
   return [storageOf(mount), ...(hostPathOf(mount) ? listParents(hostPathOf(mount)) : [])];
@@ -52,16 +63,16 @@ function listEnclosing(mount: Mount): readonly string[] {
 
 /** Finds the tasks that would run, or wait, on a node that lacks what the other services write to the mount's data. */
 function findLack(
-  change: ProposedService,
+  after: ServiceSpec,
   mount: Mount,
+  writers: readonly ServiceSpec[],
   proposal: Proposal,
 ): DataChange | undefined {
-  const { after, name } = change;
-  const writers = listEnclosing(mount)
-    .flatMap((key) => proposal.findSpecs(listWritten, key).slice(0, comparedServicesMax))
-    .filter((it) => it.annotations.name !== name && isActive(it));
+  const { name } = after.annotations;
   if (writers.length === 0 || writers.some((it) => it.global)) return undefined;
-  if (!isNewUse(change, mount, writers, proposal)) return undefined;
+  // An agent on each node is meant to read that node's logs, or the data of the replicas there.
+  const isPerNode = isLogPath(hostPathOf(mount)) || !writers.every(fitsOnOneNode);
+  if (after.global && mount.readonly && isPerNode) return undefined;
   const having = listHaving(mount, proposal);
   // Servers of one kind that are kept apart from the start are meant to have their own data.
   const isPeer = (it: ServiceSpec): boolean => programOf(it.task) === programOf(after.task);
@@ -89,22 +100,29 @@ function findLack(
 
 /** The comparison of a replica's own data covers new constraints, except for one that only reads a path. */
 function isNewUse(
-  { after, before }: ProposedService,
+  change: ProposedService,
   mount: Mount,
   writers: readonly ServiceSpec[],
-  { facts }: Proposal,
+  proposal: Proposal,
 ): boolean {
-  const stack = stackOf({ spec: after });
-  // A client without an intent sends a file in pieces, and cannot consent.
-  if (before === undefined)
-    return (
-      facts.intent !== undefined || !writers.some((spec) => stack && stackOf({ spec }) === stack)
-    );
+  const { after, before } = change;
+  if (before === undefined) return !isSentInPieces(change, writers, proposal);
   const old = before.spec;
   if (!mountsOf(old).some((it) => storageOf(it) === storageOf(mount))) return true;
   const isMoving = !isEqual(old.task.placement?.constraints, after.task.placement?.constraints);
   if (after.global) return mount.readonly && (isMoving || !old.global);
   return mount.readonly && isMoving && hostPathOf(mount) !== "";
+}
+
+/** A client without an intent creates a stack's services one at a time, and cannot consent. */
+function isSentInPieces(
+  { after, before }: ProposedService,
+  others: readonly ServiceSpec[],
+  { facts }: Proposal,
+): boolean {
+  const stack = stackOf({ spec: after });
+  if (before !== undefined || facts.intent !== undefined || !stack) return false;
+  return others.some((spec) => stackOf({ spec }) === stack);
 }
 
 /** Returns the nodes on whose own disks tasks have written files. */
@@ -124,30 +142,26 @@ function isEmptyOn({ id }: Node, mount: Mount, { facts }: Proposal): boolean {
   return path === "" || answer?.files === "empty";
 }
 
-/** A reader follows a volume's first writer once it restarts, which its constraints may forbid. */
-function findStrandedReaders(
-  { after, before, name }: ProposedService,
+/** Finds a reader that has been there first, and that a new writer of its data would leave without the files. */
+function findStrandedReader(
+  change: ProposedService,
+  own: Mount,
   proposal: Proposal,
-): readonly DataChange[] {
-  const { state } = proposal;
-  if (!after.replicated?.replicas) return [];
-  return listSharedVolumes(after, proposal, comparedServicesMax).flatMap((shared) => {
-    const { mount, other, otherMount } = shared;
-    const reader = other.annotations.name;
-    const own = mountsOf(after).find(({ source }) => source === mount.source);
-    const exists = state.find("service", { by: "name", name: reader }).length > 0;
-    if (!own || !exists || otherMount.isWritable || !other.replicated?.replicas) return [];
-    const hadMount = before && mountsOf(before.spec).some((it) => isEqual(it, own));
-    if (hadMount && before.spec.replicated?.replicas && areApart(before.spec, other, proposal))
-      return [];
-    if (listCopies(state, mount.name).length > 0 || !areApart(after, other, proposal)) return [];
-    return {
-      kind: "split",
-      code: "dropped-volume",
-      place: targetOf(own),
-      reason: `${reader} could not start again: it reads volume ${mount.name}, which ${name} would create on a node that the constraints of ${reader} exclude`,
-      remedy: "give both services the same constraints, or use an NFS or cluster volume",
-      isOnlyRisk: true,
-    };
-  });
+): DataChange | undefined {
+  const { before, name } = change;
+  if (own.readonly || listHaving(own, proposal).length > 0) return undefined;
+  const key = storageOf(own);
+  const old = before && listWritten(before.spec).includes(key) ? before.spec : undefined;
+  for (const reader of proposal.findSpecs(listRead, key).slice(0, comparedServicesMax)) {
+    const [stored] = proposal.state.find("service", { by: "name", name: reader.annotations.name });
+    const mount = listLocalData(reader).find((it) => storageOf(it) === key);
+    if (!mount || !stored || !listRead(stored.spec).includes(key)) continue;
+    if (reader.annotations.name === name || !isCompared(reader)) continue;
+    if (old && (reader.global || areApart(old, reader, proposal))) continue;
+    // Only a volume's replicated reader would fail to start again.
+    if ((reader.global || hostPathOf(own)) && isSentInPieces(change, [reader], proposal)) continue;
+    const lack = findLack(reader, mount, listWriters(reader, mount, proposal), proposal);
+    if (lack) return { ...lack, place: targetOf(own) };
+  }
+  return undefined;
 }
