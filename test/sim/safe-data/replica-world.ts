@@ -71,7 +71,9 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   readonly #commands = new TaskCommands({
     dump: (host, task) => {
       const source = this.#findDatabase(host, task);
-      return source && `dump ${this.disks.read(host.name, source).join(" ")}`;
+      // A running server keeps a directory that has been renamed.
+      const mount = this.#containers.get(task.id)?.mounts.find((it) => it.source === source);
+      return source && `dump ${this.disks.read(host.name, mount?.location ?? source).join(" ")}`;
     },
     load: (host, task, input) => {
       const source = this.#findDatabase(host, task);
