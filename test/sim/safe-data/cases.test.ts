@@ -460,6 +460,16 @@ test.each([
     "safe; file accept db /a=part image=store; flags accept solo /a=part /c=own; flags yes db /b=own; file yes db roles=/b=scratch; writing ctl yes stack rm shop; deploy accept; file yes db roles=/a=scratch",
     { accepted: 5 },
   ],
+  [
+    "a constrained reader does not start unasked without a removed writer's files",
+    "safe; file accept web /a=/srv/files host=h3; wait 4; ctl yes stack rm shop; flags script solo /b=/srv/files:ro host=h2 image=store",
+    { refused: 1 },
+  ],
+  [
+    "a writer that no node can run is no risk for a reader",
+    "safe; file script web /a=own host=h9; file script db /a=own:ro; file script web host=h1",
+    { refused: 0 },
+  ],
   ...["spare", "anonymous", "/srv/files"].map((source) => [
     `a replica that writes ${source} as it stops does not return to a failed host's first file`,
     `safe; flush; file accept db /c=${source}; wait 4; write; power-off h1; wait 45`,

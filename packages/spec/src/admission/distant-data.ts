@@ -120,7 +120,7 @@ export function findMissingFiles(
   });
 }
 
-/** Returns the hosts with files that no service has used. Those of a global service, or of a stack's home, are its own on each. */
+/** Returns the hosts with files that no present service has used. Those of a global service, or of a stack's home, are its own on each. */
 function listUnownedFiles(
   spec: ServiceSpec,
   answers: readonly PathAnswer[],
@@ -133,8 +133,10 @@ function listUnownedFiles(
     (it) => isWithin(it.path, path) || isWithin(path, it.path),
   );
   if (used.some((it) => it.service === spec.annotations.name)) return [];
+  const isUsedOn = (id: string): boolean =>
+    used.some((it) => it.nodeId === id && !isLeftOver(state, it));
   return answers
-    .filter(({ files, nodeId }) => files === "local" && !used.some((it) => it.nodeId === nodeId))
+    .filter(({ files, nodeId }) => files === "local" && !isUsedOn(nodeId))
     .flatMap(({ nodeId }) => state.get("node", nodeId) ?? [])
     .map(nodeName);
 }

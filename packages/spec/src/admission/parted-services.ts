@@ -77,6 +77,9 @@ function findLack(
   // Servers of one kind that are kept apart from the start are meant to have their own data.
   const isPeer = (it: ServiceSpec): boolean => programOf(it.task) === programOf(after.task);
   if (having.length === 0 && !mount.readonly && writers.some(isPeer)) return undefined;
+  // A writer that no node can run yet says nothing about where the files will be.
+  if (having.length === 0 && writers.every((it) => proposal.eligibleNodes(it).size === 0))
+    return undefined;
   const eligible = [...proposal.eligibleNodes(after)];
   const mayHave = (node: Node): boolean =>
     having.length > 0
