@@ -43,3 +43,17 @@ test.each([0, 1000, 3000, 6000])("a move %d ms later succeeds only if it runs", 
   await world.wait(20_000);
   expect((await world.run({ line: "service ls" })).stdout).toContain("1/1");
 });
+
+test.each([0, 1, 2])("a new service finds files that host %d has not reported", async (index) => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  await scenario.do("safe");
+  const { name, node } = world.hosts[index];
+  node.write("pg", {});
+  await node.report();
+  node.write("pg", { table: "row" });
+  await world.run({ line: "service create --name db --volume pg:/c box" });
+  await world.wait(5000);
+  const { stdout } = await world.run({ line: "service ps db" });
+  expect(stdout).toMatch(new RegExp(`RUNNING +RUNNING .* ${name}`));
+});
