@@ -6,7 +6,7 @@ import { DeployWorld } from "./deploy-world.ts";
 const image = { Image: "box", Entrypoint: ["init"], User: "app", WorkingDir: "/app/" };
 
 /** Plans the adoption of a running service `web` and a finished service `seed`. */
-function plan(keys: object, recorded: object, seed: object = {}) {
+function plan(keys: object, recorded: object, seed: object = {}, volumes: string[] = []) {
   const listed = Object.entries({ web: "running", seed: "exited" }).map(([Id, State]) => ({
     Id,
     State,
@@ -17,8 +17,14 @@ function plan(keys: object, recorded: object, seed: object = {}) {
       "com.docker.compose.service": Id,
     },
   }));
+  const replicas = volumes.map((Name, at) => ({
+    ...listed[0],
+    Names: [`/shop-web-${at + 1}`],
+    Mounts: [{ Name, Destination: "/data", RW: true }],
+  }));
   const answer = (path: string) => {
-    if (path.startsWith("/containers/json")) return listed;
+    if (path.startsWith("/containers/json"))
+      return replicas.length > 0 ? [...replicas, listed[1]] : listed;
     if (!path.endsWith("/json")) return [];
     const all = { ...image, ReadonlyRootfs: false, ...(path.includes("web") && recorded) };
     const { ReadonlyRootfs, ...Config } = all;
@@ -76,4 +82,17 @@ test.each([
   const { exitCode, stderr, stdout } = await plan({}, {}, { scale });
   expect(exitCode, stderr).toBe(0);
   expect(stdout.match(/\w+(?=\W+has exited under Compose)/g)).toEqual(names);
+});
+
+test("the advice for replicas with anonymous volumes leads to an adoption", async () => {
+  const volumes = ["ab".repeat(32), "cd".repeat(32)];
+  for (const scale of [2, 1]) {
+    const { exitCode, stderr } = await plan({ scale }, {}, {}, volumes);
+    expect(exitCode).toBe(1);
+    expect(stderr.match(/cannot adopt several containers/g), stderr).toHaveLength(1);
+    expect(stderr).toContain("'docker cp -a shop-web-2:/data shop-web-2'");
+    expect(stderr).toContain("set deploy.replicas: 1, run 'docker compose up -d'");
+  }
+  const { exitCode, stderr } = await plan({ scale: 1 }, {}, {}, volumes.slice(0, 1));
+  expect(exitCode, stderr).toBe(0);
 });

@@ -8,14 +8,17 @@ import { protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import {
   type AdoptedVolume,
+  containerName,
   listAdoptedVolumes,
   listWrittenData,
 } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { claimRecords } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type Adoption, serviceKeyOf } from "./adoption.ts";
+import type { ForeignContainer } from "./survey-nodes.ts";
 
 /** `stack` is unfolded. */
 export async function keepAdoptedVolumes(
@@ -27,11 +30,12 @@ export async function keepAdoptedVolumes(
   const { idle, mounted } = await loadAdopted(context, stack.name);
   // The first volume for a path wins.
   const volumes = [...mounted, ...(adoption ? listAnonymous(adoption, stack) : []), ...idle];
-  const services = stack.services.map((service) =>
-    volumes
+  const services = stack.services.map((service) => {
+    const own = (adoption?.containers ?? []).filter((it) => serviceKeyOf(it) === service.key);
+    return volumes
       .filter((it) => it.service === service.name)
-      .reduce((result, volume) => withVolume(result, volume, stack.name, problems), service),
-  );
+      .reduce((result, volume) => withVolume(result, volume, own, stack.name, problems), service);
+  });
   for (const { name, path, service } of volumes) {
     const isNamed = stack.declaredVolumes.some((it) => it.name === name);
     if (isNamed || services.some((it) => it.name === service)) continue;
@@ -75,6 +79,7 @@ async function loadAdopted(
 function withVolume(
   service: StackService,
   { name, path }: AdoptedVolume,
+  containers: readonly ForeignContainer[],
   stack: string,
   problems: Problems,
 ): StackService {
@@ -84,11 +89,26 @@ function withVolume(
     ({ target = "" }) => posix.resolve("/", target) === posix.resolve("/", path),
   );
   if (written !== undefined && (written.type !== "VOLUME" || written.source)) return service;
-  if (spec.global !== undefined || (spec.replicated?.replicas ?? 1) > 1)
+  const scaleUp = `mount a volume with 'name: ${stack}_${key}-{{.Task.Slot}}' there, and add '${protectDataPolicy.label}: "true"' to its deploy.labels: the first replica gets the files, and each other one starts with an empty volume`;
+  const owners = containers.filter((it) =>
+    anonymousVolumeName.test(listWrittenData(it).get(path) ?? ""),
+  );
+  // Whatever the files say, the other checks refuse to leave a container's volume behind.
+  if (new Set(owners.map((it) => listWrittenData(it).get(path))).size > 1) {
+    const copies = owners
+      .map(containerName)
+      .sort()
+      .map((it) => `'${formatShellLine(["docker", "cp", "-a", `${it}:${path}`, it])}'`);
+    problems.refuse(place, {
+      what: `cannot adopt several containers of services.${key}`,
+      why: `each has its own anonymous volume at ${path}, and the stack can take over only one`,
+      remedy: `on their host, stop them, and save their files with ${copies.join(" and ")}; set deploy.replicas: 1, run 'docker compose up -d', which removes all but one, and adopt again; to scale up afterwards, ${scaleUp}`,
+    });
+  } else if (spec.global !== undefined || (spec.replicated?.replicas ?? 1) > 1)
     problems.refuse(place, {
       what: `services.${key} cannot have several replicas`,
       why: `they would share the anonymous volume at ${path}, which it has from Compose`,
-      remedy: `first deploy one replica; then mount a volume with 'name: ${stack}_${key}-{{.Task.Slot}}' there, and add '${protectDataPolicy.label}: "true"' to its deploy.labels: the first replica gets the files, and each other one starts with an empty volume`,
+      remedy: `first deploy one replica; then ${scaleUp}`,
     });
   const mount = {
     target: path,
