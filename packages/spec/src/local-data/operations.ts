@@ -22,9 +22,14 @@ export {
   projectRequestPrefix,
   suspensionLeaseMs,
 } from "./compose-projects.ts";
+export { type ContainerProgram, containersRunSameServer } from "./container-writers.ts";
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
 export { describePath, toWarning, volumeNamesOf } from "./left-data.ts";
-export { formatVolumeRequest, hasDriverSettings, writesLocalData } from "./local-volumes.ts";
+export {
+  formatVolumeRequest,
+  hasDriverSettings,
+  writesLocalData,
+} from "./local-volumes.ts";
 export { findMoveGroup, findMoveHolder, hasOtherData, type MoveGroup } from "./move-group.ts";
 export { findRebootWaitMs } from "./reboots.ts";
 export {
@@ -52,6 +57,7 @@ export {
   listSharedWrites,
   listWrittenData,
   listWrittenNames,
+  runSameServer,
   taskIdOfContainer,
   writesDataOf,
 } from "./writers.ts";

@@ -33,7 +33,7 @@ beforeEach(async () => {
     };
     if (method !== "GET") changes.push(`${method} ${nodeId}`);
     if (method === "DELETE") return reply([{ Untagged: "app:1" }]);
-    if (path.includes("/images/app%3A1/json")) return reply(images[nodeId]);
+    if (/\/images\/(app%3A1|postgres%3A17)\/json/.test(path)) return reply(images[nodeId]);
     if (path.includes("/json?all=1")) return reply([]);
     return path.endsWith("/json") ? reply({ message: "No such image" }, 404) : reply({});
   };
@@ -107,13 +107,14 @@ test.each([
   [{ Mounts: [{ Type: "volume", Source: "data", Target: "/d" }] }, {}, true],
   [{ Binds: ["data:/d:ro"] }, {}, false],
   [{ Binds: ["data:/d"] }, { Cmd: ["tar"] }, false],
+  [{ Binds: ["data:/d"] }, { Image: "postgres:17", Cmd: ["-c", "fsync=off"] }, true],
 ])("a container with %j and %j is a second writer: %s", async (HostConfig, more, isRefused) => {
   const leader = world.control.store.view().get("node", "node1");
   const { description } = world.control.store.view().get("node", "new");
   world.control.write((tx) => succeed(tx.update("node", { ...leader, description })));
   const annotations = { name: "db", labels: { "swarmkit.ts.protect-data": "true" } };
   const mounts = [{ type: "VOLUME", source: "data", target: "/data" }];
-  const task = { container: { image: "app:2", mounts } };
+  const task = { container: { image: more.Image ?? "app:2", mounts } };
   const status = { state: "RUNNING" };
   world.control.add("service", aService({ id: "db", spec: { annotations, task } }));
   world.control.add("task", aTask({ serviceId: "db", nodeId: "new", spec: task, status }));

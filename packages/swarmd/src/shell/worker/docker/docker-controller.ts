@@ -351,7 +351,7 @@ export class DockerController implements Controller {
     const stack = info.Config.Labels[stackLabel];
     // In this order, Compose cannot create a container between the check and the start.
     if (stack !== undefined) await orAborted(names.reserveFor(info.Id, stack), signal);
-    await checkNoRival(engine, info, signal);
+    await checkNoRival(engine, this.#task, info, signal);
   }
 
   async #beforeStart(own: Task, signal: AbortSignal): Promise<void> {

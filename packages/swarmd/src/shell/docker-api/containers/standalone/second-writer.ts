@@ -5,7 +5,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { Mount } from "@swarmkit/proto/types";
 import { mayBeRunning } from "@swarmkit/spec";
 import { protectsData, roleOf } from "@swarmkit/spec/data-model";
-import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
+import { listSharedWrites, runSameServer } from "@swarmkit/spec/local-data-operations";
 import { splitShortMount } from "@swarmkit/spec/parse";
 import type { CreateBody, HostConfig } from "../../../../core/docker-api/create-body.ts";
 import type { ReadView } from "../../../../core/store/types.ts";
@@ -23,7 +23,7 @@ export function checkSecondWriter(
     if (spec === undefined || !protectsData(view, spec)) continue;
     const { mount } =
       listSharedWrites({ ...spec, task: task.spec }, own).find(
-        (it) => it.areRivals && roleOf(spec, it.own.mount) === undefined,
+        (it) => runSameServer(it.own, it.other) && roleOf(spec, it.own.mount) === undefined,
       )?.own ?? {};
     if (mount === undefined) continue;
     const { name } = spec.annotations;
