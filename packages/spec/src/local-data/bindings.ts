@@ -48,7 +48,7 @@ import {
 } from "./protection.ts";
 import { findRole, listMountsOf } from "./roles.ts";
 import { isSticky } from "./slot-locator.ts";
-import { formatDoubt, splitDataDoubt } from "./task-moves.ts";
+import { formatDoubt, homeDoubt, splitDataDoubt } from "./task-moves.ts";
 import { findExpandedDirectory } from "./templated-sources.ts";
 import { findCurrent, listCopies } from "./volume-index.ts";
 import { type Location, locateOrigin, locateVolumes, sharersOf } from "./volume-locator.ts";
@@ -267,7 +267,8 @@ export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | un
     return { ...first, hasData, path, isRequired: deciding.some((it) => it.isRequired) };
   }
   const name = bindings.find(({ place }) => place === first)?.name ?? "";
-  const doubt = `it is on ${first.hostname}, ${splitDataDoubt} ${distant.hostname}`;
+  const home = findStackHome(state, user);
+  const doubt = `it is on ${first.hostname}, ${splitDataDoubt} ${distant.hostname}${home ? homeDoubt + home.hostname : ""}`;
   return { ...first, hasData, isRequired: true, doubt: formatDoubt(name, doubt) };
 }
 

@@ -62,6 +62,8 @@ export function formatDoubt(volume: string, doubt: string): string {
 }
 
 export const splitDataDoubt = "but the task's other data is on";
+/** Follows that, before a host's name. */
+export const homeDoubt = "; the stack's relative paths are on ";
 export const rivalFilesDoubt = "each have files there";
 export const laterDataDoubt =
   "the replica has written there since the snapshot from which its service was restored";

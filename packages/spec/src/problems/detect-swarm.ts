@@ -25,6 +25,7 @@ import {
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { findUsedInstead } from "../local-data/displaced.ts";
 import { backupKey, backupRecords, dataLeftOn, withRivals } from "../local-data/index.ts";
+import { listLeftReaders } from "../local-data/left-readers.ts";
 import { hasStickyVolumes } from "../local-data/local-volumes.ts";
 import { protectsPlace } from "../local-data/protection.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
@@ -157,6 +158,33 @@ export function detectOtherDirectories({ state }: SwarmFacts): Verdicts<"directo
     const title = `Directory ${it.path} on ${it.hostname} has been replaced`;
     return warning("directory-replaced", "volume", name, title, explainOtherDirectory(it));
   });
+}
+
+export function detectOutdatedReaders({ state }: SwarmFacts): Verdicts<"directory-outdated"> {
+  const found = listDirectories(state).flatMap((record) =>
+    listLeftReaders(state, record).map((task) => {
+      const { hostname, path, service } = record;
+      const { name } = task.serviceAnnotations;
+      const move = formatShellLine([
+        "swarmctl",
+        "service",
+        "move",
+        `${name}.${task.slot}`,
+        hostname,
+      ]);
+      return warning(
+        "directory-outdated",
+        "volume",
+        `${name}:${path}`,
+        `${name} reads an old copy of ${path}`,
+        {
+          why: `${service} now writes to that path on ${hostname}, and ${name} has not followed it`,
+          remedy: `let its constraints allow ${hostname}, and run '${move}'; if it is meant to keep its own files, mark its mount as scratch`,
+        },
+      );
+    }),
+  );
+  return [...new Map(found.map((it) => [it.name, it])).values()];
 }
 
 function isWritten(state: SwarmState, { path, service }: DirectoryRecord): boolean {

@@ -15,6 +15,7 @@ import {
   detectMissedSnapshot,
   detectNodeGroups,
   detectOtherDirectories,
+  detectOutdatedReaders,
   detectSecondWriters,
   detectUnawareManagers,
   detectUnprotectedData,
@@ -98,6 +99,9 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   row("swarm", detectOtherDirectories, {
     "directory-replaced":
       "A bind mount's directory is not the one that has had the service's files.",
+  }),
+  row("swarm", detectOutdatedReaders, {
+    "directory-outdated": "A replica reads a directory whose writer has moved to another host.",
   }),
   row("swarm", detectSecondWriters, {
     "second-writer": "Two services run the same program on one sticky volume.",

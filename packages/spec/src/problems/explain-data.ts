@@ -27,6 +27,7 @@ import { listDataMounts } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
+  homeDoubt,
   laterDataDoubt,
   readAwaitedPath,
   rivalFilesDoubt,
@@ -104,6 +105,12 @@ export function awaitsChoice(task: Task): boolean {
 
 export function explainAwaitedVolume(task: Task, volume: string): Reason {
   const why = `it ${task.status.err}`;
+  const [, home] = task.status.err.split(homeDoubt);
+  if (home !== undefined)
+    return {
+      why,
+      remedy: `if the project has run on the other node, deploy with --home NODE:DIRECTORY to use its directories there; only if ${home} has the right ones, bring the volumes to it with 'swarmctl service move ${placeName(task, false)} ${home}'`,
+    };
   if (task.status.err.includes(splitDataDoubt)) {
     const move = `swarmctl service move ${placeName(task, false)} NODE`;
     const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";

@@ -17,6 +17,7 @@ import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
 import { enforceCopies } from "./enforce-copies.ts";
+import { followDirectories } from "./follow-directories.ts";
 import { adoptSlots, followTask } from "./infer-copies.ts";
 import { returnToFiles } from "./return-to-files.ts";
 import { followCopyRemoval } from "./unmounted-data.ts";
@@ -38,6 +39,7 @@ export class CopyTracker implements Component {
     for (const event of events) {
       if (event.table === "task" && event.kind === "update") followTask(store, event.object);
       returnToFiles(store, event, now);
+      followDirectories(store, event, now);
       if (
         event.table === "resource" &&
         event.kind === "update" &&
