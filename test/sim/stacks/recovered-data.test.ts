@@ -5,8 +5,13 @@ import {
   currentKey,
   recoveryRecords,
   restoreRecords,
+  toCopyKey,
 } from "../../../packages/spec/src/backups/index.ts";
 import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
+import {
+  holdContested,
+  listUnheldPaths,
+} from "../../../packages/swarmd/src/core/backups/rival-directories.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
 import {
   describeReplacement,
@@ -325,4 +330,123 @@ test("a canceled restore frees a replica whose node was removed before the recov
   await world.ctl("backup restore db --cancel");
   await world.wait(120_000);
   expect(world.list()).toHaveLength(1);
+});
+
+const reader = "service create --name web --volume /s/data:/r:ro box";
+
+/** Does what `backup recover --keep-data` does, for any files. */
+async function keepFiles(world: AnonymousWorld): Promise<void> {
+  const listHaving = ({ name, nodes }) =>
+    nodes.filter(({ id }) => Object.keys(world.hostOf(id)?.node.read(name) ?? {}).length > 0);
+  const keptCopies = listPendingData(world.view).flatMap((it) =>
+    listHaving(it).map(({ id }) => toCopyKey(it.name, id)),
+  );
+  const unheld = listUnheldPaths(world.view);
+  world.swarm.write((tx) => {
+    const outcome = resumeRecovery({ keptCopies }, tx, world.swarm);
+    for (const path of unheld) {
+      const answers = new Map(listHaving(path).map(({ id }) => [id, { hasFiles: true }]));
+      holdContested(tx, path, answers, world.swarm.controlContext().ids);
+    }
+    return outcome;
+  });
+  await world.wait(60_000);
+}
+
+/** Recovers a swarm that does not know that the directory has been copied to `later`, and changed there. */
+async function recoverAfterCopy(...lines: readonly string[]) {
+  const world = await start(...lines.slice(0, 1));
+  await world.ctl(...lines.slice(1));
+  if (lines.length === 0) {
+    await world.deploy({ db: { ...saved, volumes: ["./data:/a"] } });
+    world.write("file");
+    await world.crash();
+  }
+  const [{ host, source, task }] = world.list().filter((it) => it.source !== "");
+  const { labels, name } = task.serviceAnnotations;
+  if (labels["swarmkit.ts.backup"]) await world.ctl(`backup run ${name}`);
+  const later = world.hosts.find((it) => it.name !== host);
+  later.node.write(source, { moved: "later" });
+  await recover(world, "", true);
+  return { world, host, later: later.name, source };
+}
+
+test.each([
+  { create: backedUp, isLater: true },
+  { create: backedUp, isLater: false },
+  { create: "service create --name db", isLater: true },
+])("a directory that has survived on two hosts waits for a choice: %j", async (row) => {
+  const create = `${row.create} --volume /s/data:/a box`;
+  const { world, host, later } = await recoverAfterCopy(create, reader);
+  await keepFiles(world);
+  expect(world.taskIds).toEqual([]);
+  const { error } = findRecord(world.view, restoreRecords, "db");
+  expect(error).toContain(`/s/data has files on ${[host, later].sort().join(", ")}`);
+  expect(error).toContain("swarmctl volume choose /s/data --node");
+  await keepFiles(world);
+  expect(world.taskIds).toEqual([]);
+  const [chosen, other] = row.isLater ? [later, host] : [host, later];
+  await world.ctl(`volume choose /s/data --node ${chosen}`);
+  await world.wait(60_000);
+  expect(world.list().map((it) => it.host)).toEqual([chosen, chosen]);
+  expect(world.list()[0].node.read("/s/data")).toHaveProperty(row.isLater ? "moved" : "file");
+  expect(await world.ctl("volume ls --old")).toMatch(new RegExp(`/s/data .*${other}`));
+});
+
+test("a relative mount that has survived on two hosts follows the choice only with its home", async () => {
+  const { world, later, source } = await recoverAfterCopy();
+  await keepFiles(world);
+  expect(world.taskIds).toEqual([]);
+  const line = `volume choose ${source} --node ${later}`;
+  expect((await world.run({ line })).stderr).toContain("stack deploy --home");
+  const files = {
+    "compose.yaml": JSON.stringify({ services: { db: { ...saved, volumes: ["./data:/a"] } } }),
+  };
+  const home = `--home ${later}:${source.replace(/\/data$/, "")}`;
+  const deployed = await world.run({
+    line: `stack deploy -d --resolve-image never shop ${home}`,
+    files,
+  });
+  expect(deployed.exitCode, deployed.stderr).toBe(0);
+  await world.ctl(line);
+  await world.wait(60_000);
+  expect(world.read()).toMatchObject([{ moved: "later" }]);
+});
+
+test("a directory that a recovery neither keeps nor replaces becomes an old copy", async () => {
+  const { world, host, later } = await recoverAfterCopy(`${backedUp} --volume /s/data:/a box`);
+  await resume(world);
+  expect(world.list().map((it) => it.host)).toEqual([host]);
+  expect(await world.ctl("volume ls --old")).toMatch(new RegExp(`/s/data .*${later}`));
+});
+
+test("the directories of other replicas and services need no choice", async () => {
+  const world = await start(
+    `${backedUp} --replicas 2 --replicas-max-per-node 1 --volume /s/data:/a box`,
+  );
+  const free = world.hosts.find(({ name }) => world.list().every((it) => it.host !== name));
+  await world.ctl(
+    `service create --name own --constraint node.hostname==${free.name} --volume /s/data/own:/a --accept-risk share:own:/a --accept-risk drop:own:/a box other`,
+    "backup run db",
+  );
+  world.write("file");
+  await world.crash();
+  await recover(world, "", true);
+  await keepFiles(world);
+  expect(world.list()).toHaveLength(3);
+});
+
+test.each([true, false])("a recovered reader avoids an old copy; had followed: %s", async (has) => {
+  const world = await start(`${backedUp} --volume /s/data:/a box`);
+  await world.ctl(reader);
+  const [{ host }] = world.list();
+  const target = world.hosts.find((it) => it.name !== host);
+  await world.ctl("backup run db", `backup restore db --node ${target.name}`);
+  if (has) await world.ctl("service update web --force");
+  await world.ctl("backup run db");
+  await recover(world, "", true);
+  target.node.remove("/s/data");
+  await world.wait(20_000);
+  await keepFiles(world);
+  expect(world.list().map((it) => it.host)).toEqual([target.name, target.name]);
 });

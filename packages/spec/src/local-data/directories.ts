@@ -103,6 +103,8 @@ export interface DirectoryRecord extends HostName {
   readonly unusedOn?: readonly string[];
   /** Set from the discovery of such files until the user has decided which directory is the data. */
   readonly isDiverged?: boolean;
+  /** The hosts on which a recovery has found files that no record explains, until the slot's data is decided. */
+  readonly rivalHostnames?: readonly string[];
 }
 
 /** Begins the identity of a directory on a host's own disk. */
@@ -130,6 +132,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     isUnused: false,
     formerHostnames: [],
     unusedOn: [],
+    rivalHostnames: [],
     isDiverged: false,
   },
 );

@@ -85,6 +85,7 @@ export {
 export { describeDoubt, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
 export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
+export { withoutRivals } from "./rival-directories.ts";
 export { findRole, listAssumedScratch } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export { dataSetting, findStatedDirectory, listDefaultDirectories } from "./server-directory.ts";

@@ -140,10 +140,27 @@ export function listOpenPaths(state: SwarmState, given: Task): readonly OpenPath
 }
 
 export function judgePaths(state: SwarmState, task: Task): readonly PathVerdict[] {
-  return listOpenPaths(state, task).map((open) => ({
-    path: open.survey.path,
-    ...judgePath(state, task, open),
-  }));
+  return listOpenPaths(state, task).map((open) => {
+    const left = listLeftHosts(state, open.binding);
+    const nodes = open.nodes.filter((it) => !left.includes(toHostName(it).hostname));
+    const verdict = judgePath(state, task, { ...open, nodes });
+    const isAny = !verdict.nodeIds && !verdict.isAwaited && !verdict.doubt;
+    const rest = isAny && left.length > 0 && { nodeIds: nodes.map(({ id }) => id) };
+    return { path: open.survey.path, ...verdict, ...rest };
+  });
+}
+
+/** Returns the hosts that a reader's writers have left. A survey can predate a restore, and then shows files only there. */
+function listLeftHosts(state: SwarmState, binding: Binding): readonly string[] {
+  if (binding.isWritable) return [];
+  const written = listPathPeers(state, binding).flatMap(({ mount, service }) =>
+    listDirectories(state, mount.name).filter(
+      (it) => it.isWritable && it.service === service.spec.annotations.name,
+    ),
+  );
+  return written
+    .flatMap((it) => (isWithin(binding.name, it.path) ? it.formerHostnames : []))
+    .filter((host) => !written.some(({ hostname }) => hostname === host));
 }
 
 function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerdict, "path"> {

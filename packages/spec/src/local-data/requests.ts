@@ -2,6 +2,7 @@
 // older leader, swarmctl runs the same functions and writes the records itself.
 
 import type * as wire from "@swarmkit/proto/types";
+import { restoreRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { hasFeature } from "../policies/index.ts";
@@ -29,6 +30,7 @@ import {
   slotRecords,
   splitList,
 } from "./records.ts";
+import { chooseRival } from "./rival-directories.ts";
 import {
   currentOf,
   findCopy,
@@ -186,7 +188,8 @@ function chooseDirectory(
   node: wire.Node,
 ): Decision {
   const { directories, surveys } = choosePath(state, name, node);
-  if (directories.size + surveys.size === 0) {
+  const rival = chooseRival(state, name, node);
+  if (rival === undefined && directories.size + surveys.size === 0) {
     const why = "no task has had that path on the node, or is waiting for a choice";
     const remedy =
       "check the path; to take a replica to files that you have copied, run 'swarmctl service move SERVICE.SLOT NODE --no-copy'";
@@ -202,9 +205,13 @@ function chooseDirectory(
       "check the node, or add --force to start with whatever it has",
     );
   }
+  if (rival && "why" in rival) return deny("copy-unusable", name, rival.why, rival.remedy);
   const writes = [
+    ...[...(rival?.restores ?? [])].map(([key, it]) => write(restoreRecords, key, it)),
+    ...[...(rival?.directories ?? directories)].map(([key, it]) =>
+      write(directoryRecords, key, it),
+    ),
     ...[...surveys].map(([key, it]) => write(surveyRecords, key, it)),
-    ...[...directories].map(([key, it]) => write(directoryRecords, key, it)),
   ];
   return accept(...writes.slice(0, writesMax));
 }

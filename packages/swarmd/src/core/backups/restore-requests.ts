@@ -49,6 +49,7 @@ import { constrain } from "../records/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { findKit } from "./repository.ts";
+import { giveUpRivals } from "./rival-directories.ts";
 import {
   describeObstacle,
   isPlainVolume,
@@ -146,6 +147,7 @@ export function cancelRestore(
   if (restore.phase === "replacing" && !isRestoreWatched(restore))
     return obstacle(`the volumes of ${name} are being replaced; wait for the restore to finish`);
   const notes = restore.phase === "failed" || isRestoreWatched(restore) ? restore.notes : "";
+  if (restore.isRecovery) giveUpRivals(tx, name);
   changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled", notes });
   return succeed({});
 }

@@ -30,6 +30,7 @@ import { describeKept } from "./restore-notes.ts";
 import { listUnrecordedSwaps, released } from "./restore-requests.ts";
 import type { Load, RestoreRequest, StagedFill } from "./restore-types.ts";
 import { recordCopy, recordUsers } from "./restored-copies.ts";
+import { giveUpRivals } from "./rival-directories.ts";
 
 interface Plan {
   readonly steps: readonly RestoreStep[];
@@ -212,6 +213,7 @@ export function finishRestore(
   ].join("\n");
   const phase = error === "" ? "replacing" : "failed";
   const staysHeld = error !== "" && old.isIncomplete;
+  if (old.isRecovery && !staysHeld) giveUpRivals(tx, key);
   putRecord(tx, restoreRecords, key, {
     ...ended,
     phase,

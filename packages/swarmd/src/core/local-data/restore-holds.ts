@@ -38,6 +38,7 @@ interface HeldData extends Data {
   readonly serviceId: string;
   readonly copies: readonly HeldCopy[];
   readonly reason: string;
+  readonly isRecovery: boolean;
 }
 
 export class RestoreHolds {
@@ -78,6 +79,7 @@ function listHolds(key: string, restore: RestoreRecord, isDrill = false): readon
   return heldVolumes.map((name) => ({
     ...toData(name),
     serviceId,
+    isRecovery: restore.isRecovery,
     copies: byName.get(name) ?? [toHeld({ ...toData(name), site: sharedSite })],
     reason: formatVolumeHold(name, key, phase === "failed", restore, isDrill),
   }));
@@ -96,6 +98,9 @@ function findHold(
     if (used.length === 0) return false;
     if (ownerOf(view, user)?.id === held.serviceId) return true;
     if (nodeId === undefined && meansHeldVolume(view, user, held)) return true;
+    // Until the writer's directory is back, nothing says on which node a reader belongs.
+    const isReader = held.kind === "path" && used.every((it) => !it.isWritable);
+    if (nodeId === undefined && held.isRecovery && isReader) return true;
     const site = nodeId ?? findDataNode(view, user)?.nodeId ?? sharedSite;
     const hostname = view.get("node", site)?.description?.hostname;
     const own = used.map((it) => copyOn(view, it, site));

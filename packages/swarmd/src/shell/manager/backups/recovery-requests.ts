@@ -11,14 +11,22 @@ import type { DirectoryRecord } from "@swarmkit/spec/directories";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import {
+  holdContested,
+  listUnheldPaths,
+  type UnheldPath,
+} from "../../../core/backups/rival-directories.ts";
+import {
   describeReplacement,
   findReplacedDirectory,
   listOtherDirectories,
   listPendingData,
   type PendingData,
 } from "../../../core/backups/survivor-risks.ts";
+import type { ControlContext } from "../../../core/control/context.ts";
 import { refuseWith } from "../../../core/lib/outcome.ts";
+import type { SurveyAnswers } from "../../../core/local-data/path-surveyor.ts";
 import { authorOf } from "../../../core/model/author.ts";
+import type { WriteTransaction } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import type { Apis } from "../api/apis.ts";
@@ -58,7 +66,28 @@ export async function serveResumption(
   if (first !== undefined)
     unwrap(refuseWith("failed-precondition", { ...first, remedy: adviseConsent(first, intent) }));
   const author = authorOf(caller.principal);
-  return unwrap(await control.write(resumeRecovery, request, caller, undefined, author));
+  const unheld = listUnheldPaths(view());
+  const answers =
+    unheld.length > 0
+      ? await repository.withCatalog(signal, "", (it) => inspectAll(it, unheld))
+      : [];
+  const resume = (given: ResumeRecoveryRequest, tx: WriteTransaction, context: ControlContext) => {
+    const isFirst = listUnheldPaths(tx).length > 0;
+    const outcome = resumeRecovery(given, tx, context);
+    for (const [path, found] of isFirst ? answers : []) holdContested(tx, path, found, context.ids);
+    return outcome;
+  };
+  return unwrap(await control.write(resume, request, caller, undefined, author));
+}
+
+function inspectAll(
+  context: CatalogContext,
+  paths: readonly UnheldPath[],
+): Promise<(readonly [UnheldPath, SurveyAnswers])[]> {
+  const turns = new Semaphore(surveysAtOnceMax);
+  const inspect = async (path: UnheldPath) =>
+    [path, await inspectOnNodes(context, { ...path, answerMsMax }, context.signal)] as const;
+  return Promise.all(paths.map((path) => turns.run(() => inspect(path))));
 }
 
 /** A service without a backup has nothing to replace its files with. */

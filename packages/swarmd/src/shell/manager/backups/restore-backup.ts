@@ -54,6 +54,7 @@ import {
 import type { Load, RestoreRequest, StagedFill } from "../../../core/backups/restore-types.ts";
 import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
 import { planReverts } from "../../../core/backups/revert.ts";
+import { listRivalSearches, recordRivals } from "../../../core/backups/rival-directories.ts";
 import {
   describeSharingRefusal,
   listFilledPaths,
@@ -78,6 +79,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { NodeError } from "../local-data/node-volumes.ts";
+import { inspectOnNodes } from "../local-data/survey-paths.ts";
 import { BackupLoader, waitWhile } from "./backup-loader.ts";
 import { checkRoom, checkWritable } from "./check-disk.ts";
 import { listMissingMounts, listReplacedMounts } from "./check-paths.ts";
@@ -165,6 +167,7 @@ export class RestoreRun {
   }
 
   async #stageBackup(): Promise<Staged> {
+    await this.#requireChoice();
     const catalog = await this.#context.restic.list();
     const backup = this.#findBackup(catalog);
     if (backup === undefined) {
@@ -182,6 +185,15 @@ export class RestoreRun {
     await this.#protectProjects(plan.loads);
     await this.#review((it) => reviewOtherParts(it, plan.loads));
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
+  }
+
+  async #requireChoice(): Promise<void> {
+    const errors: (string | undefined)[] = [];
+    for (const it of await this.#write((_, request) => listRivalSearches(request))) {
+      const answers = await inspectOnNodes(this.#context, { ...it, answerMsMax }, this.#limit());
+      errors.push(await this.#write((tx, request) => recordRivals(tx, request, it, answers)));
+    }
+    if (errors.some(Boolean)) throw new Error(errors.filter(Boolean).join("; "));
   }
 
   async #stageOldCopies(): Promise<Staged> {
