@@ -63,6 +63,7 @@ const others = [
   "swarmd/core/access/record-rules.ts",
   "swarmd/core/access/volume-rules.ts",
   "swarmd/core/orchestrator/local-data/drains.ts",
+  "swarmd/core/orchestrator/local-data/follow-directories.ts",
 ];
 
 test("only the model and the writers use the records that say where data is", () => {

@@ -1,5 +1,6 @@
 // The rules for operations on a local volume: who holds it, who else writes to it, and what each request does.
 
+export { type ContainerProgram, containersRunSameServer } from "../pods/container-writers.ts";
 export {
   type Displacement,
   readDisplacement,
@@ -22,7 +23,6 @@ export {
   projectRequestPrefix,
   suspensionLeaseMs,
 } from "./compose-projects.ts";
-export { type ContainerProgram, containersRunSameServer } from "./container-writers.ts";
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
 export { describePath, toWarning, volumeNamesOf } from "./left-data.ts";
 export {

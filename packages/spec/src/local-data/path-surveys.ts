@@ -188,9 +188,7 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const writerIds = among(users.flatMap((it) => (it.isWritable ? it.nodeId : [])));
   if (omit(writerIds, shared).length < writerIds.length) return { nodeIds: shared };
   // A writer's node that has not answered is presumed to have the files.
-  // So is one to which it has just brought them, whatever that has answered before.
-  const hasLeft = nodes.some((it) => local.includes(it.id) && isLeftByWriter(state, binding, it));
-  const withFiles = hasLeft && !binding.isWritable ? writerIds : omit(writerIds, survey.empty);
+  const withFiles = omit(writerIds, survey.empty);
   // A writer inside the path says nothing about the rest of it.
   const isDecided = users.some((it) => it.isWritable && isWithin(binding.name, it.path));
   const rivalIds = isDecided ? [] : omit(local, withFiles);
@@ -262,14 +260,11 @@ function findOwnCopy(state: SwarmState, task: VolumeUser, binding: Binding): Nod
     (it) => it.isWritable && (isWithin(it.path, binding.name) || isWithin(binding.name, it.path)),
   );
   if (!isWritten && listPathPeers(state, binding).length === 0) return undefined;
-  return isLeftByWriter(state, binding, node) ? undefined : node;
-}
-
-function isLeftByWriter(state: SwarmState, { name }: Binding, node: Node): boolean {
   const { hostname } = toHostName(node);
-  return [name, ...listParents(name)]
+  const hasMoved = [binding.name, ...listParents(binding.name)]
     .flatMap((path) => listDirectories(state, path))
     .some((it) => it.formerHostnames.includes(hostname));
+  return hasMoved ? undefined : node;
 }
 
 function omit(nodeIds: readonly string[], others: readonly string[]): readonly string[] {

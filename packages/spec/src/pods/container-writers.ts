@@ -1,7 +1,7 @@
 // Applies the leader's definition of the same program to an engine's containers. Those have no spec, but show what they execute.
 import { getCodec } from "@swarmkit/proto";
-import { listWriters, type Writer } from "../pods/writers.ts";
-import { runSameServer } from "./writers.ts";
+import { runSameServer } from "../local-data/writers.ts";
+import { listWriters, type Writer } from "./writers.ts";
 
 export interface ContainerProgram {
   readonly id: string;
