@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { recordLaterData } from "../../../packages/swarmd/src/core/local-data/forgotten-copies.ts";
+import { prepareSnapshot } from "../../../packages/swarmd/src/core/restore/record-fates.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 async function restoreAfterUpdate(world: AnonymousWorld) {
@@ -281,4 +282,60 @@ test("an image's volume that is unmounted again gets a new date, which tells its
   const first = findDate();
   await world.ctl(`${update} --mount-rm /a`, `${update} --volume /srv/db:/a`);
   expect(findDate().seconds).toBeGreaterThan(first.seconds);
+});
+
+async function moveDirectory(world: AnonymousWorld, host: string) {
+  world.hosts.find(({ name }) => name === host).node.write("/s/a", world.read()[0]);
+  await world.ctl(`service move db.1 ${host} --no-copy`);
+  const files = world.write(`on-${host}`);
+  await world.wait(5000);
+  return files;
+}
+
+test.each([
+  { how: "move", isLater: true },
+  { how: "move", isLater: false },
+  { how: "move back", isLater: true },
+  { how: "move to a host that is down", isLater: true },
+  { how: "restore", isLater: true },
+  { how: "move", isLater: true, end: "service move db.1 NODE --no-copy" },
+  { how: "move", isLater: false, end: "--timeout 120s backup restore db --node NODE" },
+])("a directory that has since changed hosts waits for a choice: %j", async (row) => {
+  const { end = "volume choose /s/a --node NODE", how, isLater } = row;
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl("service create --name db --backup-method live --volume /s/a:/a box");
+  world.write("first");
+  await world.ctl("backup run db");
+  const first = world.list()[0].host;
+  const second = world.hosts.find(({ name }) => name !== first).name;
+  const [from, to] = how === "move back" ? [second, first] : [first, second];
+  const earlier = how === "move back" ? await moveDirectory(world, from) : world.read();
+  const snapshot = world.swarm.save();
+  if (how === "restore") await world.ctl(`backup restore db --node ${to}`);
+  else await moveDirectory(world, to);
+  const later = world.write("later");
+  await world.wait(5000);
+  if (how.endsWith("down")) await world.do(`power-off ${to}`);
+  const stamp = { ...world.swarm.controlContext(), index: 1 };
+  world.swarm.restore(prepareSnapshot(snapshot, stamp));
+  if (how.endsWith("down")) {
+    while (world.view.find("node", { by: "all" }).every((it) => it.status.state !== "DOWN")) {
+      expect(world.list()).toEqual([]);
+      await world.wait(1000);
+    }
+    await world.wait(120_000);
+    expect(world.read()).toEqual(earlier);
+    await world.do(`power-on ${to}`);
+  } else for (const { node } of world.hosts) node.restart();
+  await world.wait(60_000);
+  expect(world.list()).toEqual([]);
+  const { stdout } = await world.run({ line: "task why db" });
+  expect(stdout).toContain(`${from}, ${to} each have files`);
+  await world.ctl(end.replace("NODE", isLater ? to : from));
+  expect(world.read()).toEqual(isLater ? later : earlier);
+  for (const { node } of world.hosts) node.restart();
+  await world.crash();
+  expect(world.read()).toEqual(isLater ? later : earlier);
+  expect(await world.ctl("volume ls --old")).toMatch(new RegExp(`/s/a .*${isLater ? from : to}`));
 });

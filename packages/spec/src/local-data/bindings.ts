@@ -33,6 +33,7 @@ import { listPathPeers } from "./path-peers.ts";
 import {
   type Place,
   placeAnonymous,
+  placeContested,
   placeDirectories,
   placeDirectory,
   placeSlot,
@@ -251,6 +252,8 @@ export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | un
   const bindings = bindingsOf(state, user).filter(({ kind }) => kind !== "anonymous");
   const later = placeLaterData(state, user);
   if (later !== undefined) return { ...later, hasData: true };
+  const contested = bindings.find((it) => it.isWritable && it.directory?.rivalHostnames?.length);
+  if (contested?.directory) return { ...placeContested(state, contested.directory), hasData: true };
   const all = listDeciding(state, user, bindings);
   const deciding = all.filter(
     ({ doubt, isRequired, nodeId }) =>

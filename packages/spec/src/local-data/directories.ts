@@ -103,7 +103,7 @@ export interface DirectoryRecord extends HostName {
   readonly unusedOn?: readonly string[];
   /** Set from the discovery of such files until the user has decided which directory is the data. */
   readonly isDiverged?: boolean;
-  /** The hosts on which a recovery has found files that no record explains, until the slot's data is decided. */
+  /** The hosts that may have later files than the swarm's backup or snapshot knows of, until the slot's data is decided. */
   readonly rivalHostnames?: readonly string[];
 }
 

@@ -33,7 +33,7 @@ import {
 } from "./directory-locator.ts";
 import { isStickyByProtection, protectsPlace } from "./protection.ts";
 import { awaitsSlotNode, findSlotNodeId, isSticky } from "./slot-locator.ts";
-import { formatDoubt } from "./task-moves.ts";
+import { formatDoubt, rivalFilesDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
@@ -144,6 +144,12 @@ export function placeDirectory(state: SwarmState, directory: DirectoryRecord): P
   const node = findNodeOf(state, directory);
   const { hostname, nodeId } = node === undefined ? directory : toHostName(node);
   return { nodeId, hostname, isRequired: true, path: directory.path };
+}
+
+export function placeContested(state: SwarmState, directory: DirectoryRecord): Place {
+  const { hostname, path, rivalHostnames = [] } = directory;
+  const doubt = `${nameSome([hostname, ...rivalHostnames])} ${rivalFilesDoubt}`;
+  return { ...placeDirectory(state, directory), doubt: formatDoubt(path, doubt) };
 }
 
 /** Whether the service's own placement asks for another node, so that waiting would never end. */

@@ -4,7 +4,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "../backups/records.ts";
 import { parseCopyKey } from "../backups/restore-steps.ts";
 import { meetsConstraints } from "../constraint.ts";
-import { listRecords, type SwarmState } from "../swarm-state.ts";
+import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
@@ -31,7 +31,7 @@ export type RivalChoice =
       readonly restores: ReadonlyMap<string, RestoreRecord>;
     };
 
-/** Returns undefined unless a recovery waits for the choice. */
+/** Returns undefined unless a recovery or a replica waits for the choice. */
 export function chooseRival(state: SwarmState, path: string, node: Node): RivalChoice | undefined {
   const written = [...listRecords(state, directoryRecords, toPathPrefix(path))].filter(
     ([, it]) => it.path === path && it.isWritable,
@@ -40,10 +40,13 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
     ([, { isIncomplete, phase, survivors }]) =>
       isIncomplete && phase === "failed" && survivors.some((it) => parseCopyKey(it).name === path),
   );
+  const mayChoose = (service: string): boolean =>
+    waiting.some(([key]) => key === service) ||
+    !findRecord(state, restoreRecords, service)?.isIncomplete;
   const host = toHostName(node);
   const contested = written
     .map(([, it]) => it)
-    .filter((it) => it.rivalHostnames?.length && waiting.some(([key]) => key === it.service));
+    .filter((it) => it.rivalHostnames?.length && mayChoose(it.service));
   const isOwn = (it: DirectoryRecord): boolean => findNodeOf(state, it)?.id === node.id;
   const isRival = contested.some((it) => it.rivalHostnames?.includes(host.hostname));
   const isKept = contested.some(isOwn);

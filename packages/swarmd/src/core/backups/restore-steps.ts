@@ -213,7 +213,7 @@ export function finishRestore(
   ].join("\n");
   const phase = error === "" ? "replacing" : "failed";
   const staysHeld = error !== "" && old.isIncomplete;
-  if (old.isRecovery && !staysHeld) giveUpRivals(tx, key);
+  if (old.isRecovery ? !staysHeld : error === "") giveUpRivals(tx, key);
   putRecord(tx, restoreRecords, key, {
     ...ended,
     phase,

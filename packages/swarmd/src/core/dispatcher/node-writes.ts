@@ -15,6 +15,7 @@ import { findCluster } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { unreportedMessage } from "../local-data/forgotten-copies.ts";
 import { hasOverlays } from "../model/engine-support.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
 import { holdsFixedAddress } from "../records/task-liveness.ts";
@@ -63,6 +64,7 @@ export function noteReady(nodeId: string, message: string, store: Batch): void {
 export function markUnknown(nodeId: string, store: Batch, message: string = unknownMessage): void {
   changeNode(nodeId, store, (node) => {
     if (node.status.state === "DOWN" || node.status.message === outageMessages.awaited) return node;
+    if (node.status.message === unreportedMessage && message === unknownMessage) return node;
     return { ...node, status: { ...node.status, state: "UNKNOWN", message } };
   });
 }

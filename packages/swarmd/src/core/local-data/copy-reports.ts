@@ -36,7 +36,12 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordAdoptedVolumes } from "./adopted-volumes.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
-import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
+import {
+  lastMountsMax,
+  noteForgottenCopy,
+  recordLaterData,
+  recordLaterHost,
+} from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { listLeftPaths, recordBriefWriters, recordLeftPaths } from "./left-paths.ts";
 import { canReplace, hasReached } from "./markers.ts";
@@ -110,6 +115,7 @@ export function reportCopies(
   const countMax = (changedCopiesMax - changedCount) / 3;
   if (
     recordLaterData(transaction, nodeId, lastMounts, countMax) ||
+    recordLaterHost(transaction, node, lastMounts, countMax) ||
     recordAdoptedVolumes(transaction, nodeId, lastMounts, countMax)
   )
     return succeed({ ...incomplete, changes });

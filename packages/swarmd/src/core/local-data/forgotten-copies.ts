@@ -1,7 +1,7 @@
 // A restored or recovered swarm learns from its nodes of data that its services do not mount. A replica waits if its last
 // task has had that data. Any other volume becomes an old copy.
 
-import type { LastMounts, Service, Task } from "@swarmkit/proto/types";
+import type { LastMounts, Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   findCopy,
@@ -9,8 +9,10 @@ import {
   listMountings,
   protectsData,
   toData,
+  toKey as toDirectoryKey,
   toSpecKey,
 } from "@swarmkit/spec/data-model";
+import { directoryRecords, isOnOwnDisk, toHostName } from "@swarmkit/spec/directories";
 import { listVersions } from "@swarmkit/spec/in-force";
 import {
   pathKeyOf,
@@ -28,11 +30,14 @@ import { findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { toMs } from "@swarmkit/spec/text";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { recordDirectories } from "../records/directories.ts";
-import { findRecord, putRecord } from "../records/records.ts";
+import { changeRecord, findRecord, findResource, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** The number of slots that a node remembers. */
 export const lastMountsMax = 1000;
+
+/** The status message of a node that has not reported since the swarm was restored from a snapshot. */
+export const unreportedMessage = "has not reconnected since the restore";
 
 interface Forgotten {
   readonly service: Service;
@@ -78,9 +83,7 @@ export function recordLaterData(
   for (const data of later.slice(0, countMax)) {
     const { name: source, service, slot, target } = data;
     putUnmounted(tx, data, toSpecKey(service));
-    const err = `the replica has newer data in ${source}`;
-    for (const task of listStale(tx, data, nodeId))
-      tx.update("task", { ...task, status: { ...task.status, state: "REJECTED", err } });
+    rejectStale(tx, data, nodeId);
     if (toData(source).kind !== "path") continue;
     // The slot returns to this node's directory when it gets the mount again.
     const bind = { ...toAnonymousMount(target), type: "BIND", source } as const;
@@ -88,6 +91,68 @@ export function recordLaterData(
     recordDirectories(tx, { ...slotOfService(service, slot), spec }, nodeId);
   }
   return later.length > 0;
+}
+
+/** Any node may have a later copy of a directory, which the earlier host cannot know. */
+export function awaitNodeReports(tx: WriteTransaction): void {
+  if (findResources(tx, directoryRecords, "").length === 0) return;
+  const unreported = { state: "UNKNOWN", message: unreportedMessage } as const;
+  for (const node of tx.find("node", { by: "all" }))
+    if (node.status.state === "READY")
+      tx.update("node", { ...node, status: { ...node.status, ...unreported } });
+}
+
+/** Makes replicas wait for a choice if they have had their directory on this node after the snapshot. Returns whether there were any. */
+export function recordLaterHost(
+  tx: WriteTransaction,
+  node: Node,
+  lastMounts: readonly LastMounts[],
+  countMax: number,
+): boolean {
+  const later = lastMounts.flatMap((last) => {
+    const { slot, targets, taskId } = last;
+    const [service] = tx.find("service", { by: "name", name: last.service });
+    if (!service || slot === 0 || tx.get("task", taskId) !== undefined) return [];
+    if (!protectsData(tx, service.spec) || !mayHaveRun(tx, last, service, node.id)) return [];
+    return Object.entries(targets)
+      .map(([name, target]) => ({ service, slot, name, target }))
+      .filter((it) => isLaterHost(tx, it, last.createdAt, node) && hasMount(service, tx, it));
+  });
+  for (const data of later.slice(0, countMax)) {
+    const key = toDirectoryKey(tx, slotOfService(data.service, data.slot), data.name);
+    const known = findRecord(tx, directoryRecords, key)?.rivalHostnames ?? [];
+    const rivalHostnames = [...known, toHostName(node).hostname];
+    changeRecord(tx, directoryRecords, key, { rivalHostnames });
+    rejectStale(tx, data, node.id);
+  }
+  return later.length > 0;
+}
+
+/** `createdAt` is that of a task which the swarm does not know. The record may have changed since the restore. */
+function isLaterHost(view: ReadView, data: Forgotten, createdAt: Millis, node: Node): boolean {
+  const key = toDirectoryKey(view, slotOfService(data.service, data.slot), data.name);
+  const resource = findResource(view, directoryRecords, key);
+  if (resource === undefined) return false;
+  const record = directoryRecords.read(resource);
+  const { formerHostnames, nodeId, rivalHostnames = [], unusedOn = [] } = record;
+  const { hostname } = toHostName(node);
+  if (nodeId === node.id || [record.hostname, ...rivalHostnames].includes(hostname)) return false;
+  if (!isOnOwnDisk(record) && record.localOn !== record.hostname) return false;
+  if (createdAt > toMs(resource.meta.updatedAt)) return true;
+  // A slot's oldest tasks are deleted first, apart from those of a removed node.
+  return (
+    isOnOwnDisk(record) &&
+    ![...formerHostnames, ...unusedOn].includes(hostname) &&
+    listSlotTasks(view, data, node.id).some(
+      (it) => it.nodeId === nodeId && toMs(it.meta.createdAt) < createdAt,
+    )
+  );
+}
+
+function rejectStale(tx: WriteTransaction, data: Forgotten, nodeId: string): void {
+  const err = `the replica has newer data in ${data.name}`;
+  for (const task of listStale(tx, data, nodeId))
+    tx.update("task", { ...task, status: { ...task.status, state: "REJECTED", err } });
 }
 
 /** A node speaks only for its own task of a global service. */

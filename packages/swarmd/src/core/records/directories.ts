@@ -238,14 +238,21 @@ function moveIdleRecords(
 function describeMove(
   old: DirectoryRecord | undefined,
   { hostname }: HostName,
-): Pick<DirectoryRecord, keyof typeof unknownDirectory | "formerHostnames" | "unusedOn"> {
+): Pick<
+  DirectoryRecord,
+  keyof typeof unknownDirectory | "formerHostnames" | "rivalHostnames" | "unusedOn"
+> {
   if (old === undefined) return { ...unknownDirectory, formerHostnames: [] };
   if (old.hostname === hostname) return old;
   const leave = (hosts: readonly string[], isAdded: boolean): readonly string[] =>
     [...hosts, ...(isAdded ? [old.hostname] : [])].filter((it) => it !== hostname);
   return {
     ...unknownDirectory,
-    formerHostnames: leave(old.formerHostnames, old.isWritable && isOnOwnDisk(old)),
+    rivalHostnames: [],
+    formerHostnames: leave(
+      [...new Set([...old.formerHostnames, ...(old.rivalHostnames ?? [])])],
+      old.isWritable && isOnOwnDisk(old),
+    ),
     unusedOn: leave(old.unusedOn ?? [], old.isWritable && old.isUnused === true),
   };
 }

@@ -11,6 +11,7 @@ import {
 } from "../backups/recovery.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
+import { awaitNodeReports } from "../local-data/forgotten-copies.ts";
 import { forgetCopies } from "../local-data/volume-copies.ts";
 import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
 import { announceRestore } from "../notify/restore.ts";
@@ -63,7 +64,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   pathSurvey: onLostHosts,
   slotLease: always(distrustLeases),
   // New hosts must not create these directories empty. `succeedNodes` passes both kinds on.
-  directory: kept,
+  directory: { ...kept, snapshot: awaitNodeReports },
   stackHome: kept,
   nodeGroup: always(pauseGroups),
   machine: always(distrustMachines),

@@ -15,6 +15,7 @@ import {
   locateDirectories,
   locateVolume,
   type PathVerdict,
+  protectsData,
   tracksSlots,
   waitsForNode,
 } from "@swarmkit/spec/data-model";
@@ -41,6 +42,7 @@ import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/polici
 import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
+import { unreportedMessage } from "../local-data/forgotten-copies.ts";
 import { listEarlierWriters } from "../local-data/predecessors.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { listPathVerdicts } from "../records/directories.ts";
@@ -109,7 +111,9 @@ export function chooseOwnNode(
     tracksSlots(view, service.spec) &&
     findSlotNodeId(view, service, task.slot) === undefined;
   const isOpen = isFirst || (isUnknown && !own?.isRequired);
-  const silent = isOpen ? findSilentNode(task, service, view) : undefined;
+  const silent = isOpen
+    ? findSilentNode(task, service, view)
+    : findUnreportedNode(task, service, view);
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnectingObstacle) };
   const elsewhere = (): NodeDecision => {
@@ -207,6 +211,13 @@ function findSilentNode(task: Task, service: Service, view: ReadView): Node | un
   return view
     .find("node", { by: "all" })
     .find((node) => isReconnecting(node) && hasFeature(node, "volume-markers"));
+}
+
+/** After the restore of a snapshot, another node may have the replica's later directory. */
+function findUnreportedNode(task: Task, service: Service, view: ReadView): Node | undefined {
+  const writesPath = listMounted(task).some((it) => it.kind === "path" && it.isWritable);
+  if (task.slot === 0 || !writesPath || !protectsData(view, service.spec)) return undefined;
+  return view.find("node", { by: "all" }).find((it) => it.status.message === unreportedMessage);
 }
 
 /** Whether `oneOff` began while its service was scaled to 0, and so must not run beside `replica`. */
