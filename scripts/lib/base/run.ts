@@ -75,8 +75,11 @@ export function run(
     });
     child.on("close", (status, signal) => {
       clearTimeout(timer);
-      if (isLate) reject(new Error(`${program} did not end within ${timeoutMs / 1000} s`));
-      else {
+      if (isLate) {
+        const line = [program, ...programArguments].join(" ");
+        const said = lastLines(stderr(), 10);
+        reject(new Error(`"${line}" did not end within ${timeoutMs / 1000} s:\n${said}`));
+      } else {
         const ended = { status: status ?? undefined, signal: signal ?? undefined };
         resolve({ ...ended, stdout: stdout(), stderr: stderr() });
       }
