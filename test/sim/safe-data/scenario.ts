@@ -72,8 +72,11 @@ export class Scenario {
       if (world.view.get("node", agent.nodeId)?.spec.availability !== "ACTIVE")
         await this.do(`ctl script node activate ${name}`);
     for (const verb of ["promote --force", "resume"])
-      for (const { spec } of world.services.filter((it) => findHoldReason(it) !== undefined))
+      for (const { spec } of world.services.filter((it) => findHoldReason(it) !== undefined)) {
         await this.do(`ctl accept service ${verb} -d ${spec.annotations.name}`);
+        // The user reads the released task's error only once its node has seen it.
+        await this.do("wait 4");
+      }
     for (const service of world.services) await this.#declareVolume(service);
     for (const service of world.services) await this.#giveUpTakeOver(service);
     for (const service of world.services) await this.#acceptEmptied(service);
