@@ -1,4 +1,4 @@
-// A replica that reads a host directory stays with the one that writes to it.
+// A replica that mounts a host directory stays with the one that writes to it.
 import { expect, test } from "vitest";
 import { Scenario } from "./scenario.ts";
 
@@ -17,8 +17,10 @@ async function start(steps: string) {
 
 const writer = "safe; file accept db /a=/srv/files; wait 4";
 
-test.each(["/srv/files", "/srv/files/sub"])("a reader of %s follows a move", async (path) => {
-  const { from, hostOf, run, to, world } = await start(`${writer}; file accept web /a=${path}:ro`);
+const mounts = ["/srv/files:ro", "/srv/files/sub:ro", "/srv/files", "/srv/files/sub"];
+
+test.each(mounts)("a user of %s follows a move", async (mount) => {
+  const { from, hostOf, run, to, world } = await start(`${writer}; file accept web /a=${mount}`);
   expect(hostOf("shop_web")).toBe(from);
   to.node.write("/srv/files", { ...from.node.read("/srv/files"), "sub/file": "copied" });
   expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
@@ -27,27 +29,64 @@ test.each(["/srv/files", "/srv/files/sub"])("a reader of %s follows a move", asy
   expect((await run("status")).stdout).toContain("Problems    : none");
 });
 
-test("a reader follows a restore on another node", async () => {
+test("a writer does not return to a lost host's directory after a restore", async () => {
+  const { from, hostOf, run, world } = await start(
+    `${writer}; file accept web /a=/srv/files; backup db`,
+  );
+  await world.do(`power-off ${from.name}`);
+  await world.wait(60_000);
+  expect((await run("backup restore shop_db")).exitCode).toBe(0);
+  await world.do(`power-on ${from.name}`);
+  await world.wait(30_000);
+  expect(hostOf("shop_web")?.name).toBe(hostOf("shop_db").name);
+  expect((await run("volume ls --old")).stdout).toContain(`/srv/files  ${from.name}`);
+});
+
+test("replicas that share a directory move together", async () => {
+  const { from, run, to, world } = await start(
+    "safe; file accept db /a=/srv/files roles=/a=shared replicas=2; wait 4",
+  );
+  to.node.write("/srv/files", from.node.read("/srv/files"));
+  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  await world.wait(15_000);
+  expect(to.listRunning()).toHaveLength(2);
+});
+
+test.each([
+  ["/srv/files/sub", "/srv/files:ro"],
+  ["/srv/files", "/srv/files /b=own"],
+])("a move of %s does not leave a user of %s behind", async (own, mount) => {
+  const { from, run, to } = await start(
+    `safe; file accept db /a=${own}; wait 4; file accept web /a=${mount}; wait 4`,
+  );
+  to.node.write("/srv/files", from.node.read("/srv/files"));
+  const { exitCode, stderr } = await run(`service move shop_db.1 ${to.name} --no-copy`);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("shop_web.1 would stay behind")]);
+});
+
+// A directory with another writer inside it cannot be backed up.
+test.each(mounts.slice(0, 3))("a user of %s follows a restore on another node", async (mount) => {
   const { hostOf, run, to, world } = await start(
-    `${writer}; file accept web /a=/srv/files:ro; backup db`,
+    `${writer}; file accept web /a=${mount}; wait 4; backup db`,
   );
   expect((await run(`backup restore shop_db --node ${to.name} --force`)).exitCode).toBe(0);
   await world.wait(15_000);
   expect(hostOf("shop_web")?.name).toBe(to.name);
 });
 
-test("a reader with data of its own is a problem until it is moved", async () => {
+test.each([":ro", ""])("a user%s with data of its own is moved as advised", async (mode) => {
   const { from, hostOf, run, to, world } = await start(
-    `${writer}; file accept web /a=/srv/files:ro /b=own; wait 4`,
+    `${writer}; file accept web /a=/srv/files${mode} /b=own; wait 4`,
   );
   to.node.write("/srv/files", from.node.read("/srv/files"));
-  await run(`service move shop_db.1 ${to.name} --no-copy`);
-  await world.wait(15_000);
-  expect(hostOf("shop_web")).toBe(from);
+  await run("service scale shop_web=0");
+  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  await run("service scale -d shop_web=1 --accept-risk share:shop_web:/a");
+  await world.wait(60_000);
+  expect(hostOf("shop_web")?.name).toBe(mode ? from.name : undefined);
   const { stdout } = await run("status");
-  expect(stdout).toContain("shop_web reads an old copy of /srv/files");
-  const [, advice] = /run 'swarmctl (service move [^']*)'/.exec(stdout);
-  const moved = await run(advice);
+  const [, advice] = /'swarmctl (service move [^']*)'/.exec(stdout) ?? expect.fail(stdout);
+  const moved = await run(advice.replace("NODE", to.name));
   expect(moved.exitCode, moved.stderr).toBe(0);
   expect(hostOf("shop_web")?.name).toBe(to.name);
   expect((await run("status")).stdout).toContain("Problems    : none");

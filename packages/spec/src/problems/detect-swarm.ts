@@ -25,7 +25,7 @@ import {
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { findUsedInstead } from "../local-data/displaced.ts";
 import { backupKey, backupRecords, dataLeftOn, withRivals } from "../local-data/index.ts";
-import { listLeftReaders } from "../local-data/left-readers.ts";
+import { listLeftUsers } from "../local-data/left-users.ts";
 import { hasStickyVolumes } from "../local-data/local-volumes.ts";
 import { protectsPlace } from "../local-data/protection.ts";
 import { currentOf, listCopies } from "../local-data/volume-index.ts";
@@ -162,7 +162,7 @@ export function detectOtherDirectories({ state }: SwarmFacts): Verdicts<"directo
 
 export function detectOutdatedReaders({ state }: SwarmFacts): Verdicts<"directory-outdated"> {
   const found = listDirectories(state).flatMap((record) =>
-    listLeftReaders(state, record).map((task) => {
+    listLeftUsers(state, record).map(({ task }) => {
       const { hostname, path, service } = record;
       const { name } = task.serviceAnnotations;
       const move = formatShellLine([
@@ -179,7 +179,7 @@ export function detectOutdatedReaders({ state }: SwarmFacts): Verdicts<"director
         `${name} reads an old copy of ${path}`,
         {
           why: `${service} now writes to that path on ${hostname}, and ${name} has not followed it`,
-          remedy: `let its constraints allow ${hostname}, and run '${move}'; if it is meant to keep its own files, mark its mount as scratch`,
+          remedy: `give ${hostname} its other directories, let its constraints allow that node, and run '${move}', with --no-copy if it has no volumes; if it is meant to keep its own files, mark its mount as scratch`,
         },
       );
     }),

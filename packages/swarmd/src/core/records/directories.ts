@@ -1,7 +1,7 @@
 // Records the host directories that tasks have had, and keeps the tasks with them.
 
 import type { Message, Mount, Service, Task } from "@swarmkit/proto/types";
-import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isEqual, isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { type AdmittedChange, readIntent } from "@swarmkit/spec/admission";
 import {
   type Binding,
@@ -62,6 +62,7 @@ import {
   slotOfService,
 } from "@swarmkit/spec/local-data";
 import { splitMark } from "@swarmkit/spec/pods";
+import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { changesPerTransactionMax } from "../store/limits.ts";
@@ -158,7 +159,7 @@ export function recordDirectories(
     // A hook does not decide where its owner's data is.
     if (isRun && old !== undefined) continue;
     if (last !== undefined && last.nodeId !== nodeId && !mount.readonly)
-      moveIdleRecords(tx, user, last, toHostName(node));
+      moveOtherRecords(tx, user, last, toHostName(node));
     putRecord(tx, directoryRecords, key, {
       isFile: false,
       localOn: "",
@@ -214,6 +215,31 @@ export function releaseHomeVolumes(store: Batch, before: Service, after: Service
   const volumes = home.volumes.filter((it) => !isReleased(it));
   if (volumes.length < home.volumes.length)
     store.update((tx) => changeRecord(tx, homeRecords, stack, { volumes }));
+}
+
+/** Protected files move as a whole, so all writers in the directory continue on the new host. A global task keeps its node's. */
+function moveOtherRecords(
+  tx: WriteTransaction,
+  user: DirectoryUser,
+  last: DirectoryRecord,
+  host: HostName,
+): void {
+  moveIdleRecords(tx, user, last, host);
+  if (!last.isWritable || !isOnOwnDisk(last) || !protectsData(tx, findLabels(tx, user))) return;
+  // A host that has only rejoined has moved nothing.
+  if (last.hostname === host.hostname) return;
+  const follows = ({ isWritable, nodeId, path, service }: DirectoryRecord): boolean =>
+    isWritable &&
+    nodeId === last.nodeId &&
+    isWithin(path, last.path) &&
+    tx
+      .find("service", { by: "name", name: service })
+      .some(({ spec }) => !isGlobal(spec) && !spec.globalJob && protectsPlace(tx, spec));
+  const others = [...listRecords(tx, directoryRecords, escapeKey(last.path))].filter(
+    ([key, it]) => key !== toKey(tx, user, last.path) && follows(it),
+  );
+  for (const [key, it] of others.slice(0, changesPerTransactionMax / 2))
+    changeRecord(tx, directoryRecords, key, { ...describeMove(it, host), ...host });
 }
 
 /** The records of removed services and replicas follow a project's path or protected data, so that every name leads to the copy last in use. */

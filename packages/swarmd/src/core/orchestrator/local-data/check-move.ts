@@ -10,16 +10,19 @@ import {
 } from "@swarmkit/spec";
 import {
   bindingsOf,
+  canFollow,
   findCopy,
   findLeftPath,
   findMount,
   findNodeOf,
   findStackHome,
+  listPathUsers,
   listSeparateWriters,
   protectsPlace,
   usersOf,
   volumeOn,
 } from "@swarmkit/spec/data-model";
+import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { isNodeInvalid, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   localVolumesOf,
@@ -68,7 +71,7 @@ export function checkRequest(
     return `these managers do not support moves: ${unaware.join(", ")}; upgrade or demote them`;
   }
   const merge = move.skipsCopy
-    ? (describeMerge(world, move) ?? describeSplit(world, move))
+    ? (describeMerge(world, move) ?? describeSplit(world, move) ?? describeLeft(world, move))
     : undefined;
   return merge ?? checkNodes(world, move, members);
 }
@@ -104,6 +107,28 @@ function describeSplit(
     );
     if (other !== undefined)
       return `replica ${other.slot} would continue on its own copy of volume ${name}; omit --no-copy, which moves both, or scale the service to one replica first`;
+  }
+  return undefined;
+}
+
+/** Nor may it leave a directory whose other users cannot follow it. */
+function describeLeft(
+  { transaction: view, service }: MoveWorld,
+  { isDrain, slot, sourceId, targetId }: MoveRecord,
+): string | undefined {
+  const target = view.get("node", targetId);
+  if (isDrain || !target || !protectsPlace(view, service.spec)) return undefined;
+  if (isNodeInvalid(view.get("node", sourceId))) return undefined;
+  const paths = bindingsOf(view, slotOfService(service, slot))
+    .filter((it) => it.isWritable && !it.isFree && isOnOwnDisk(it.directory))
+    .map(({ name }) => name);
+  for (const path of paths) {
+    const left = listPathUsers(view, path, sourceId)
+      .filter(({ task }) => task.serviceId !== service.id || task.slot !== slot)
+      .find((user) => !canFollow(view, user, path, target));
+    if (left === undefined) continue;
+    const { name } = left.task.serviceAnnotations;
+    return `${name}.${left.task.slot} would stay behind on the old copy of ${path}, because of its constraints or its other files; scale ${name} to 0 first, and move it afterward, or mark its mount as scratch if it is meant to stay`;
   }
   return undefined;
 }
