@@ -171,6 +171,19 @@ describe("after a restart", () => {
     expect(play.worker.tasks().map(({ status }) => status.state)).toEqual(["RUNNING"]);
   });
 
+  test.each([
+    ["RUNNING", "start a"],
+    ["SHUTDOWN", "shutdown a"],
+  ] as const)("a writer that has yet to start waits to hear of %s", (desiredState, call) => {
+    const play = new Play();
+    const task = anAssigned("a", {
+      status: { state: "STARTING" },
+      spec: { container: { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] } },
+    });
+    expect(play.give({ type: "restore", tasks: [{ task, isAssigned: true }] })).toEqual([]);
+    expect(play.complete(update({ ...task, desiredState }))).toContain(call);
+  });
+
   test("a task whose secret has not come yet waits for the first complete set", () => {
     const play = new Play();
     const task = aTask({

@@ -120,6 +120,8 @@ export class Worker {
   readonly #reassigned: Map<string, Task> = new Map();
   /** Tasks that wait for a predecessor to stop before they start. */
   readonly #successors: Set<string> = new Set();
+  /** Journaled tasks that could write data. The managers may have replaced them while the host was down. */
+  readonly #unconfirmed: Set<string> = new Set();
   readonly #restarts: LocalRestarts = new LocalRestarts();
   readonly #restarted: Set<TaskMachine> = new Set();
   #restartAt: Millis | undefined;
@@ -210,6 +212,8 @@ export class Worker {
   #restore(tasks: readonly StoredTask[], now: Millis): void {
     for (const { task, isAssigned } of tasks) {
       this.#add(task);
+      if (task.spec.container?.mounts.some((it) => it.type !== "TMPFS" && !it.readonly))
+        this.#unconfirmed.add(task.id);
       this.#run(task.id, { type: isAssigned ? "resume" : "remove" }, now);
     }
   }
@@ -241,6 +245,7 @@ export class Worker {
     }
     for (const { task } of removed) if (task !== undefined) this.#removeTask(task.id, now);
     for (const assignment of removed) this.#dropDependency(assignment);
+    this.#unconfirmed.clear();
     this.#runAll({ type: "resume" }, now);
   }
 
@@ -308,6 +313,7 @@ export class Worker {
    * Secrets and configs are checked only for `prepare`. A prepared container either has them already or fails to start.
    */
   #checkNeeds(task: Task, call: "prepare" | "start"): DependencyState {
+    if (this.#unconfirmed.has(task.id)) return { type: "awaited" };
     if (call === "start" && this.#awaitsPredecessor(task)) {
       this.#successors.add(task.id);
       return { type: "awaited" };
