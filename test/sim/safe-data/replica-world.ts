@@ -219,8 +219,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   override noteDisturbances(): void {}
 
   protected override async happen(step: string): Promise<boolean> {
-    for (const { name } of this.hosts)
-      if (step === `power-off ${name}`) this.replicas.cutOff(this.disks.listLatest(name));
+    for (const { agent, name } of this.hosts) {
+      if (step !== `power-off ${name}`) continue;
+      this.replicas.cutOff(this.disks.listLatest(name));
+      agent.hasDeadSession = agent.sessionId !== "";
+    }
     if (step.startsWith("rejoin ")) this.replicas.noteRejoin(step.slice(-2));
     const isEvent = super.happen(step);
     if (step === "new-leader") this.repository.changeLeader();

@@ -60,6 +60,8 @@ export class FakeAgent {
   };
   /** Whether the agent is partitioned from the leader. */
   isCutOff = false;
+  /** Whether the host has lost power since its session began, so that nobody reads its streams. */
+  hasDeadSession = false;
   sessionId = "";
   sessionStream: number | undefined;
   assignmentsStream: number | undefined;

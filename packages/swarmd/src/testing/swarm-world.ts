@@ -313,6 +313,7 @@ export class SwarmWorld {
     );
     if (agent === undefined) return;
     if (effect.kind === "close") this.#reconnect(agent);
+    else if (agent.hasDeadSession) return;
     else if (effect.kind === "assignments-message") agent.take(effect.message);
     else if (effect.kind === "session-message" && agent.sessionId !== effect.message.sessionId) {
       agent.sessionId = effect.message.sessionId;
@@ -329,12 +330,13 @@ export class SwarmWorld {
     agent.sessionStream = undefined;
     agent.assignmentsStream = undefined;
     agent.sessionId = "";
+    agent.hasDeadSession = false;
     agent.actAt = this.now + 100 + Math.floor(this.#prng() * 8000);
   }
 
   #act(agent: FakeAgent): void {
     agent.actAt = this.now + 4000;
-    if (agent.isCutOff) {
+    if (agent.isCutOff || agent.hasDeadSession) {
       if (agent.sessionId !== "") this.#reconnect(agent);
     } else if (agent.sessionStream === undefined) this.openSession(agent);
     else if (agent.sessionId !== "") {
