@@ -2,7 +2,7 @@
 
 import { getCodec } from "@swarmkit/proto";
 import type { Mount, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { mayBeRunning } from "../liveness.ts";
+import { isWanted, mayBeRunning } from "../liveness.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { hostPathOf } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
@@ -21,7 +21,14 @@ import {
   type SwarmState,
   toSwarmState,
 } from "../swarm-state.ts";
-import { isOnHost, listLastingMounts, mountsOf, sourceOf } from "./mounted-data.ts";
+import {
+  isOnHost,
+  listLastingMounts,
+  mayLoseData,
+  mountsOf,
+  sourceOf,
+  storageOf,
+} from "./mounted-data.ts";
 import type { Proposal } from "./proposal.ts";
 import { isKnownUnused } from "./unused-data.ts";
 
@@ -50,6 +57,10 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
   const mounted = new Set(
     placed.flatMap((it) => it.spec.container?.mounts.map(({ source }) => source) ?? []),
   );
+  const mayStart =
+    !isGone &&
+    tasks.some((it) => isWanted(it) && it.nodeId === "") &&
+    mayBeFreed(proposal, service);
   const isRunning = !isGone && placed.some(mayBeRunning);
   const slots = new Set([
     ...listSlots(state, service),
@@ -67,6 +78,7 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
           hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
         : binding === undefined || isKnown || mounted.has(mount.source);
       const isEmpty = binding !== undefined && isKnownUnused(binding, proposal.facts);
+      if (mayStart && (isEmpty || !mayHaveFiles)) return { mount, slot, binding, isEmpty: true };
       return mayHaveFiles && (isRunning || !isEmpty) ? { mount, slot, binding, isEmpty } : [];
     });
   });
@@ -74,6 +86,17 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
   const keyOf = ({ binding, mount, slot }: OwnedData): string =>
     [mount.target, sourceOf(spec, mount, slot), binding?.node?.id].join();
   return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
+}
+
+/** A waiting task can start between a deployment's steps, once another service has let go of the data that they share. */
+function mayBeFreed({ removedServices, services }: Proposal, { id, spec }: Service): boolean {
+  const own = mountsOf(spec).filter(isOnHost).map(storageOf);
+  const changed = [...services.values()].flatMap(({ after, before }) =>
+    before && mayLoseData(before.spec, after) ? before : [],
+  );
+  return [...changed, ...removedServices.values()].some(
+    (it) => it.id !== id && mountsOf(it.spec).some((mount) => own.includes(storageOf(mount))),
+  );
 }
 
 /** Returns the volumes that the service's replicas only read, and for whose node they wait. */

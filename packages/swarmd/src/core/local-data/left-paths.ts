@@ -16,6 +16,7 @@ import {
   toHostName,
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, groupByEach, keyOf } from "@swarmkit/spec/swarm-state";
+import { otherCopyMessage } from "../model/start-failure.ts";
 import { recordDirectories } from "../records/directories.ts";
 import { changeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -53,7 +54,8 @@ export function recordBriefWriters(
   { directories, files }: PathReport,
 ): boolean {
   for (const task of tx.find("task", { by: "node", nodeId })) {
-    if (task.status.state !== "SHUTDOWN" || !task.status.container?.containerId) continue;
+    const { container, message, state } = task.status;
+    if (!(state === "SHUTDOWN" && container?.containerId) && message !== otherCopyMessage) continue;
     const isRecorded = (path: string): boolean =>
       listDirectories(tx, path).some(({ isWritable }) => isWritable);
     const paths = listDirectoryMounts(tx, task)

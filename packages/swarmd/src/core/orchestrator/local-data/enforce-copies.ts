@@ -28,6 +28,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
+import { otherCopyMessage } from "../../model/start-failure.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isNodeLost } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
@@ -54,8 +55,7 @@ export function rejectOnOtherCopy(store: Batch, task: Task, data: string, now: M
   if (isTerminal(task.status.state)) return;
   const err = `the current copy of ${data} is on another node`;
   const rejection = { state: "REJECTED", err, timestamp: toTimestamp(now) } as const;
-  const message = "task rejected by volume enforcer";
-  update(store, { ...task, status: { ...task.status, ...rejection, message } });
+  update(store, { ...task, status: { ...task.status, ...rejection, message: otherCopyMessage } });
 }
 
 /** Returns the volume's readers, and all users of the given copies. */

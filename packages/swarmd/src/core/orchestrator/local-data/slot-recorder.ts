@@ -30,6 +30,7 @@ import {
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
+import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { expandPaths } from "../../local-data/templated-paths.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { forgetScratchDirectories, recordDirectories } from "../../records/directories.ts";
@@ -180,8 +181,15 @@ function removeScratch(store: Batch, service: Service): void {
   const { spec } = service;
   const scratch = spec.task.container?.mounts.filter((it) => roleOf(spec, it) === "scratch") ?? [];
   for (const path of scratch.map(hostPathOf).filter(isDataPath))
-    for (const key of listOwnRecords(store, service, path).keys())
-      store.update((tx) => removeRecord(tx, directoryRecords, key));
+    for (const [key, record] of listOwnRecords(store, service, path))
+      if (!isOldCopy(store, record)) store.update((tx) => removeRecord(tx, directoryRecords, key));
+}
+
+/** Only its record says which host has the data that a change has taken from a service. */
+function isOldCopy(store: Batch, { isWritable, path, service }: DirectoryRecord): boolean {
+  return (
+    isWritable && findRecord(store, unmountedRecords, unmountedKey(path, service)) !== undefined
+  );
 }
 
 function listOwnRecords(
@@ -206,7 +214,8 @@ function removeUnused(store: Batch): void {
     .sort(([, left], [, right]) => Number(right.isWritable) - Number(left.isWritable));
   // A global task has no successor on another node.
   const ofGoneNodes = directories.filter(
-    ([key, { nodeId }]) => key.endsWith(`.${nodeId}`) && !store.get("node", nodeId),
+    ([key, it]) =>
+      key.endsWith(`.${it.nodeId}`) && !store.get("node", it.nodeId) && !isOldCopy(store, it),
   );
   for (const [key] of [...leftOver.slice(unusedRecordsMax), ...ofGoneNodes])
     store.update((transaction) => removeRecord(transaction, directoryRecords, key));

@@ -9,6 +9,7 @@ import {
   listLaterData,
   listMountings,
   listSlotRecords,
+  type Mounting,
   roleOf,
   toSpecKey,
 } from "@swarmkit/spec/data-model";
@@ -129,7 +130,11 @@ function compareMounts(
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
   // Data that is only read stays noted, because nothing notes the end of a read-only mount.
   const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
-  const mounted = new Set(written.map(({ name }) => name));
+  // Only a mark at the data's own path gives it up.
+  const isNewScratch = (it: Mounting): boolean =>
+    roleOf(it.service.spec, it) === "scratch" &&
+    !mountsOf(before)?.some(({ source, target }) => source === it.source && target === it.target);
+  const mounted = new Set(written.filter((it) => !isNewScratch(it)).map(({ name }) => name));
   // An image's volume returns only after its task has been placed, which may be on another node than the data.
   const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
   // So may scratch space.

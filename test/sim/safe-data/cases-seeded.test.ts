@@ -1,0 +1,29 @@
+// Sequences that the generator has found, and whose order of events depends on the seed.
+import { expect, test } from "vitest";
+import { runSequence } from "./sequences.ts";
+
+test.each([
+  [
+    "a waiting task that a deployment's first step frees keeps its files",
+    732877,
+    "wait 1; flush; file accept db /c=own; file accept web /c=spare image=store method=pause; file accept web /a=own; safe; grpc web /b=./media; file accept store rename=db",
+  ],
+  [
+    "a global service's old copy stays listed after a recovery",
+    732078,
+    "wait 1; safe; file accept web /a=/srv/photos:ro method=dump roles=/a=shared mode=global; flags accept web /a=/mnt/share/files; file accept web replicas=1; wait 6; deploy accept; recover new",
+  ],
+  [
+    "a host without power receives no task",
+    730232,
+    "wait 1; safe; after 8 power-off h1; after 33 power-on h1; undo; wait 6; file yes db image=store",
+  ],
+  [
+    "data that returns as scratch space at another path stays an old copy",
+    730359,
+    "wait 1; flush; file accept web /c=/srv/files/sub image=store; safe; file yes db roles=/a=shared; file accept web /a=/srv/files/sub /c=anonymous roles=/a=scratch host=h3; file accept web remove",
+  ],
+])("%s", async (_, seed, steps) => {
+  const { counts } = await runSequence({ seed, steps: steps.split("; ") });
+  expect(counts.started).toBeGreaterThan(0);
+});
