@@ -393,6 +393,15 @@ test.each([
   expect(await world.ctl("volume ls --old")).toMatch(new RegExp(`/s/data .*${other}`));
 });
 
+test("a canceled restore says which of two surviving directories it uses", async () => {
+  const { world, host, later } = await recoverAfterCopy(`${backedUp} --volume /s/data:/a box`);
+  await keepFiles(world);
+  const { stderr } = await world.run({ line: "backup restore db --cancel" });
+  expect(stderr).toContain(`db uses /s/data on ${host}, not the files on ${later}`);
+  await world.wait(60_000);
+  expect(world.list().map((it) => it.host)).toEqual([host]);
+});
+
 test("a relative mount that has survived on two hosts follows the choice only with its home", async () => {
   const { world, later, source } = await recoverAfterCopy();
   await keepFiles(world);

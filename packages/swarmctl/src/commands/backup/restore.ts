@@ -8,7 +8,7 @@ import {
   repositoryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { listWrittenPaths } from "@swarmkit/spec/directories";
+import { directoryRecords, listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -143,11 +143,20 @@ async function cancel(
       why: `stack ${name} has no unfinished restore`,
       remedy: "run 'swarmctl backup status'",
     });
+  // Canceling gives up the rivals. A user who may not read these records can still cancel.
+  const directories = await listRecords(client, directoryRecords).catch(() => []);
   // A restore that is too far along must not keep the others running.
   const results = await Promise.allSettled(
     targets.map(async (service) => {
       await client.call("CancelRestore", { serviceId: service.id });
       tell(`${serviceName(service)} continues with the data that its volumes have, if any\n`);
+      const choices = directories.flatMap(
+        ({ record: { hostname, path, rivalHostnames, service: owner } }) =>
+          owner === serviceName(service) && rivalHostnames?.length
+            ? `${owner} uses ${path} on ${hostname}, not the files on ${rivalHostnames.join(", ")}, which may be newer; see 'swarmctl volume ls --old'`
+            : [],
+      );
+      for (const choice of new Set(choices)) tell(`${toPrintable(choice)}\n`);
     }),
   );
   for (const result of results) if (result.status === "rejected") throw result.reason;
