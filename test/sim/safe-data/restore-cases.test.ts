@@ -176,7 +176,7 @@ test.each([
   [
     "a move's task that fails before its release leaves no copy on the target",
     "wait 1; safe; file accept db /a=./media; flags accept solo /a=own replicas=2; backup db; file accept db /c=own; restore no db last; after 8 power-off h1; after 11 power-on h1; flags accept solo /b=none; wait 6; after 2 power-off h1; ctl no service move solo.2 h1",
-    { started: 3 },
+    { started: 6 },
   ],
   [
     "a directory that returns to a reader's path is no old copy",
