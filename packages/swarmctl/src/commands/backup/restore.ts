@@ -8,7 +8,7 @@ import {
   repositoryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { directoryRecords, listWrittenPaths } from "@swarmkit/spec/directories";
+import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -31,6 +31,7 @@ import {
 } from "../../operations/command/define-command.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
+import { listContested } from "../../operations/local-data/volume-index.ts";
 import { confirmRisks } from "../../operations/risks.ts";
 
 interface Flags {
@@ -144,7 +145,7 @@ async function cancel(
       remedy: "run 'swarmctl backup status'",
     });
   // Canceling gives up the rivals. A user who may not read these records can still cancel.
-  const directories = await listRecords(client, directoryRecords).catch(() => []);
+  const directories = await listContested(client).catch(() => []);
   // A restore that is too far along must not keep the others running.
   const results = await Promise.allSettled(
     targets.map(async (service) => {

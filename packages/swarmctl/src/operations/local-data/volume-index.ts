@@ -1,7 +1,7 @@
 import { json } from "node:stream/consumers";
-import { listRecords } from "@swarmkit/proto/records";
+import { listRecords, type RecordClient, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
-import { toRequestName } from "@swarmkit/spec/directories";
+import { type DirectoryRecord, directoryRecords, toRequestName } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { formatVolumeRequest } from "@swarmkit/spec/local-data-operations";
 import { hasFeature, hasVolumeIndex } from "@swarmkit/spec/policies";
@@ -66,4 +66,12 @@ export async function inspectPath(
   return await Promise.race([inspectCopy(client, node, toRequestName(path), query), timeout])
     .catch(() => undefined)
     .finally(() => answered.abort());
+}
+
+/** Returns the directories that another host's files may supersede. */
+export async function listContested(
+  client: RecordClient,
+): Promise<readonly Stored<DirectoryRecord>[]> {
+  const all = await listRecords(client, directoryRecords);
+  return all.filter(({ record }) => record.rivalHostnames?.length);
 }
