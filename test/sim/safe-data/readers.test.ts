@@ -54,14 +54,18 @@ test("replicas that share a directory move together", async () => {
 
 test.each([
   ["/srv/files/sub", "/srv/files:ro"],
+  ["/srv/files/sub", "/srv/files"],
   ["/srv/files", "/srv/files /b=own"],
-])("a move of %s does not leave a user of %s behind", async (own, mount) => {
+  ["/srv/files", "/srv/files mode=global method=none"],
+])("neither a move nor a restore of %s leaves a user of %s behind", async (own, mount) => {
   const { from, run, to } = await start(
-    `safe; file accept db /a=${own}; wait 4; file accept web /a=${mount}; wait 4`,
+    `safe; file accept db /a=${own}; wait 4; backup db; file accept web /a=${mount}; wait 4`,
   );
   to.node.write("/srv/files", from.node.read("/srv/files"));
-  const { exitCode, stderr } = await run(`service move shop_db.1 ${to.name} --no-copy`);
-  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("shop_web.1 would stay behind")]);
+  for (const line of ["service move shop_db.1 --no-copy", "backup restore shop_db --node"]) {
+    const { exitCode, stderr } = await run(`${line} ${to.name}`);
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("shop_web would stay behind")]);
+  }
 });
 
 // A directory with another writer inside it cannot be backed up.

@@ -6,6 +6,7 @@ import { type SlotHost, toCopyKey } from "@swarmkit/spec/backups";
 import {
   type Binding,
   bindingsOf,
+  describeLeftUser,
   findCurrent,
   findNodeOf,
   findStackHome,
@@ -213,10 +214,10 @@ function checkSharers(
   const running = listStranded(view, service, slot, target).find(
     ({ node }) => !isNodeInvalid(node),
   );
-  return (
-    running &&
-    obstacle(`${running.message}; restore on ${hostOf(running.node)}, or change them first`)
-  );
+  if (running !== undefined)
+    return obstacle(`${running.message}; restore on ${hostOf(running.node)}, or change them first`);
+  const left = describeLeftUser(view, service, slot, target);
+  return left === undefined ? undefined : obstacle(left);
 }
 
 /** Returns the services that could not follow the slot's data to the target, each with the node that has the data now. */

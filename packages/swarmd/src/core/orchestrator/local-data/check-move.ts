@@ -10,19 +10,17 @@ import {
 } from "@swarmkit/spec";
 import {
   bindingsOf,
-  canFollow,
+  describeLeftUser,
   findCopy,
   findLeftPath,
   findMount,
   findNodeOf,
   findStackHome,
-  listPathUsers,
   listSeparateWriters,
   protectsPlace,
   usersOf,
   volumeOn,
 } from "@swarmkit/spec/data-model";
-import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { isNodeInvalid, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   localVolumesOf,
@@ -114,23 +112,10 @@ function describeSplit(
 /** Nor may it leave a directory whose other users cannot follow it. */
 function describeLeft(
   { transaction: view, service }: MoveWorld,
-  { isDrain, slot, sourceId, targetId }: MoveRecord,
+  { isDrain, slot, targetId }: MoveRecord,
 ): string | undefined {
-  const target = view.get("node", targetId);
-  if (isDrain || !target || !protectsPlace(view, service.spec)) return undefined;
-  if (isNodeInvalid(view.get("node", sourceId))) return undefined;
-  const paths = bindingsOf(view, slotOfService(service, slot))
-    .filter((it) => it.isWritable && !it.isFree && isOnOwnDisk(it.directory))
-    .map(({ name }) => name);
-  for (const path of paths) {
-    const left = listPathUsers(view, path, sourceId)
-      .filter(({ task }) => task.serviceId !== service.id || task.slot !== slot)
-      .find((user) => !canFollow(view, user, path, target));
-    if (left === undefined) continue;
-    const { name } = left.task.serviceAnnotations;
-    return `${name}.${left.task.slot} would stay behind on the old copy of ${path}, because of its constraints or its other files; scale ${name} to 0 first, and move it afterward, or mark its mount as scratch if it is meant to stay`;
-  }
-  return undefined;
+  const target = isDrain ? undefined : view.get("node", targetId);
+  return target && describeLeftUser(view, service, slot, target);
 }
 
 /** Holds from the creation of the new task until its release. */
