@@ -86,3 +86,22 @@ test.each([
   if (file.endsWith("PG_VERSION")) world.write("PG_VERSION", "/pg");
   await world.ctl("service update db --image next");
 });
+
+test.each([{}, { mode: "global" }])(
+  "Redis without a file is not sent away with %j",
+  async (more) => {
+    const world = new AnonymousWorld();
+    await world.ctl("cluster update --defaults safe");
+    const [one, other] = world.hosts.map(({ name }) => ({
+      constraints: [`node.hostname==${name}`],
+    }));
+    const db = { image: "redis:7", volumes: ["data:/data"] };
+    await world.deploy({ db: { ...db, deploy: { placement: one } } });
+    await world.wait(4000);
+    const result = await world.attempt({ db: { ...db, deploy: { ...more, placement: other } } });
+    expect([result.exitCode, result.stderr]).toEqual([
+      1,
+      expect.stringContaining(":shop_db:/data"),
+    ]);
+  },
+);

@@ -17,7 +17,6 @@ import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
-import { isRedis } from "../local-data/server-directory.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { listCopies, meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
@@ -98,7 +97,7 @@ function compareWith(
     const loss = findLoss(service, it, change, proposal);
     if (loss === undefined) return [];
     if (isGone) return { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) };
-    return it.isEmpty ? judgeEmpty(loss, change) : loss;
+    return it.isEmpty ? judgeEmpty(loss, change.name) : loss;
   });
   const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
@@ -141,8 +140,8 @@ function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
  * A program such as Redis has all of its data in memory until it stops, so a running replica's empty mount counts as data.
  * It ties the replica to no node, since any files that it gets bring the replica back.
  */
-function judgeEmpty(loss: DataChange & Loss, { after, name }: ProposedService): DataChange {
-  if (loss.leaves === undefined || isRedis(after.task))
+function judgeEmpty(loss: DataChange & Loss, name: string): DataChange {
+  if (loss.leaves === undefined)
     return {
       ...loss,
       reason: `${loss.reason}; it has no files yet, but the program may write them before it stops`,

@@ -9,6 +9,7 @@ import { listDirectories } from "../local-data/directory-locator.ts";
 import { isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
+import { isRedis } from "../local-data/server-directory.ts";
 import { listSlots } from "../local-data/slot-locator.ts";
 import { listExpansions } from "../local-data/templated-sources.ts";
 import { currentOf } from "../local-data/volume-index.ts";
@@ -62,6 +63,8 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
     tasks.some((it) => isWanted(it) && it.nodeId === "") &&
     mayBeFreed(proposal, service);
   const isRunning = !isGone && placed.some(mayBeRunning);
+  // Redis is certain to write its keys as it stops.
+  const hasUnsaved = isRunning && isRedis(spec.task);
   const slots = new Set([
     ...listSlots(state, service),
     ...(isGone ? listLeftSlots(state, spec) : []),
@@ -77,7 +80,8 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
         ? !(isOnHost(mount) || isTemplated(hostPathOf(mount))) ||
           hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
         : binding === undefined || isKnown || mounted.has(mount.source);
-      const isEmpty = binding !== undefined && isKnownUnused(binding, proposal.facts);
+      const isEmpty =
+        !hasUnsaved && binding !== undefined && isKnownUnused(binding, proposal.facts);
       if (mayStart && (isEmpty || !mayHaveFiles)) return { mount, slot, binding, isEmpty: true };
       return mayHaveFiles && (isRunning || !isEmpty) ? { mount, slot, binding, isEmpty } : [];
     });
