@@ -42,6 +42,33 @@ test("a writer does not return to a lost host's directory after a restore", asyn
   expect((await run("volume ls --old")).stdout).toContain(`/srv/files  ${from.name}`);
 });
 
+test("writers return together from an empty directory", async () => {
+  const { from, hostOf, run, to, world } = await start(
+    "safe; file accept db /c=/srv/files; file accept web /c=/srv/files; write; wait 4",
+  );
+  to.node.write("/srv/files", {});
+  for (const { name } of [to, from]) {
+    const { exitCode, stderr } = await run(`service move shop_db.1 ${name} --no-copy`);
+    expect(exitCode, stderr).toBe(0);
+    await world.wait(15_000);
+    expect(hostOf("shop_web")?.name).toBe(name);
+  }
+});
+
+test("a writer around a moved directory is a problem", async () => {
+  const { from, run, to, world } = await start(
+    "safe; file accept db /a=/srv/files/sub; file accept web /a=/srv/files; wait 4",
+  );
+  to.node.write("/srv/files", from.node.read("/srv/files"));
+  await run("service scale shop_web=0");
+  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  await run("service scale -d shop_web=1 --accept-risk share:shop_web:/a");
+  await world.wait(15_000);
+  expect((await run("status")).stdout).toContain("shop_web uses an old copy of /srv/files/sub");
+  expect((await run(`service move shop_web.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  expect((await run("status")).stdout).toContain("Problems    : none");
+});
+
 test("replicas that share a directory move together", async () => {
   const { from, run, to, world } = await start(
     "safe; file accept db /a=/srv/files roles=/a=shared replicas=2; wait 4",

@@ -46,7 +46,7 @@ export function listLeftUsers(state: SwarmState, record: DirectoryRecord): reado
     const isWritten = ({ binding }: PathUser): boolean =>
       listDirectories(state)
         .filter((it) => it.isWritable && it.nodeId === nodeId && !isLeftOver(state, it))
-        .some((it) => overlaps(binding.name, it.path));
+        .some((it) => isWithin(it.path, path) && overlaps(binding.name, it.path));
     return listPathUsers(state, path, nodeId).filter((it) => it.task.slot > 0 && !isWritten(it));
   });
 }
@@ -87,13 +87,17 @@ export function describeLeftUser(
       .find((user) => !canFollow(state, user, path, target));
     if (left === undefined) continue;
     const { name } = left.task.serviceAnnotations;
-    const stop =
-      left.task.slot > 0
-        ? `scale ${name} to 0 first, and move it afterward`
-        : `first exclude that node from ${name} with a constraint`;
-    return `${name} would stay behind on the old copy of ${path}, because of its placement or its other files; ${stop}, or mark its mount as scratch if it is meant to stay`;
+    return `${name} would stay behind on the old copy of ${path}, because of its placement or its other files; ${adviseOnLeft(left, path)}`;
   }
   return undefined;
+}
+
+function adviseOnLeft({ binding, task }: PathUser, path: string): string {
+  const { name } = task.serviceAnnotations;
+  if (task.slot === 0) return `first exclude that node from ${name} with a constraint`;
+  if (binding.isWritable && !isWithin(binding.name, path))
+    return `copy all of ${binding.name}, and move ${name}.${task.slot} with --no-copy, which takes this replica along`;
+  return `scale ${name} to 0 first; afterward, scale it up again and follow the advice of 'swarmctl status'`;
 }
 
 function overlaps(one: string, other: string): boolean {

@@ -61,7 +61,7 @@ export {
 export { describeMissingCopy, isGlobalData, listGlobalCopies } from "./global-volumes.ts";
 export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
-export { canFollow, describeLeftUser, listLeftUsers } from "./left-users.ts";
+export { canFollow, describeLeftUser, listLeftUsers, type PathUser } from "./left-users.ts";
 export {
   isAnonymousSource,
   isLogPath,

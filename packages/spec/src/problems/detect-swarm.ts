@@ -162,7 +162,7 @@ export function detectOtherDirectories({ state }: SwarmFacts): Verdicts<"directo
 
 export function detectOutdatedReaders({ state }: SwarmFacts): Verdicts<"directory-outdated"> {
   const found = listDirectories(state).flatMap((record) =>
-    listLeftUsers(state, record).map(({ task }) => {
+    listLeftUsers(state, record).map(({ binding, task }) => {
       const { hostname, path, service } = record;
       const { name } = task.serviceAnnotations;
       const move = formatShellLine([
@@ -176,10 +176,10 @@ export function detectOutdatedReaders({ state }: SwarmFacts): Verdicts<"director
         "directory-outdated",
         "volume",
         `${name}:${path}`,
-        `${name} reads an old copy of ${path}`,
+        `${name} uses an old copy of ${path}`,
         {
           why: `${service} now writes to that path on ${hostname}, and ${name} has not followed it`,
-          remedy: `give ${hostname} its other directories, let its constraints allow that node, and run '${move}', with --no-copy if it has no volumes; if it is meant to keep its own files, mark its mount as scratch`,
+          remedy: `give ${hostname} its other directories, let its constraints allow that node, and run '${move}', with --no-copy if it has no volumes${binding.isWritable ? "" : "; if it is meant to keep its own files, mark its mount as scratch"}`,
         },
       );
     }),

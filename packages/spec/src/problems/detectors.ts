@@ -101,7 +101,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
       "A bind mount's directory is not the one that has had the service's files.",
   }),
   row("swarm", detectOutdatedReaders, {
-    "directory-outdated": "A replica reads a directory whose writer has moved to another host.",
+    "directory-outdated": "A replica uses a directory whose writer has moved to another host.",
   }),
   row("swarm", detectSecondWriters, {
     "second-writer": "Two services run the same program on one sticky volume.",

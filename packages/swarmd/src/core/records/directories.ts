@@ -225,7 +225,8 @@ function moveOtherRecords(
   host: HostName,
 ): void {
   moveIdleRecords(tx, user, last, host);
-  if (!last.isWritable || !isOnOwnDisk(last) || !protectsData(tx, findLabels(tx, user))) return;
+  const isLocal = isOnOwnDisk(last) || last.localOn === last.hostname;
+  if (!last.isWritable || !isLocal || !protectsData(tx, findLabels(tx, user))) return;
   // A host that has only rejoined has moved nothing.
   if (last.hostname === host.hostname) return;
   const follows = ({ isWritable, nodeId, path, service }: DirectoryRecord): boolean =>

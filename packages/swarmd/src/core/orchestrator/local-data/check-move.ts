@@ -193,7 +193,7 @@ function checkNodes(
     if (path === undefined) return undefined;
     if (localVolumesOf(spec.task).length > 0)
       return `bind mount ${path} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;
-    return `bind mount ${path} cannot be copied; copy it yourself and use --no-copy`;
+    return `bind mount ${path} cannot be copied; have the program save its data and stop writing, and then copy it yourself and use --no-copy`;
   });
   const problem = bind ?? (copiesVolumes(move) ? checkSource(world, move) : undefined);
   if (problem !== undefined || move.targetId === "") return problem;

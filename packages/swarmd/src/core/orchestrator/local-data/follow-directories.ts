@@ -1,11 +1,17 @@
 // Sends a directory's other users after the writer that a move, a restore or a choice has brought to another host.
 
 import type { Task } from "@swarmkit/proto/types";
-import { canFollow, listDirectories, listLeftUsers } from "@swarmkit/spec/data-model";
+import {
+  canFollow,
+  listDirectories,
+  listLeftUsers,
+  type PathUser,
+} from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
   hostPathOf,
+  isWithin,
   listParents,
 } from "@swarmkit/spec/directories";
 import { isHeld } from "@swarmkit/spec/local-data";
@@ -13,15 +19,17 @@ import type { Millis } from "../../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import { rejectOnOtherCopy } from "./enforce-copies.ts";
 
-/** A reader that cannot follow keeps running, and becomes a problem. A writer stops in any case, and waits. */
+/** A writer in the directory stops in any case, and waits. Any other user that cannot follow keeps running, and becomes a problem. */
 export function followDirectories(store: Batch, event: StoreEvent, now: Millis): void {
-  const isMeant = ({ id }: Task): boolean => event.table !== "task" || event.object.id === id;
+  const isMeant = ({ binding, task }: PathUser): boolean =>
+    event.table !== "task" || (event.object.id === task.id && !binding.isWritable);
   for (const record of listAffected(store, event)) {
     const node = store.get("node", record.nodeId);
     for (const user of listLeftUsers(store, record)) {
       const task = store.get("task", user.task.id);
-      if (!node || !task || !isMeant(task) || isHeld(task)) continue;
-      if (user.binding.isWritable || canFollow(store, user, record.path, node))
+      if (!node || !task || !isMeant(user) || isHeld(task)) continue;
+      const isInside = user.binding.isWritable && isWithin(user.binding.name, record.path);
+      if (isInside || canFollow(store, user, record.path, node))
         rejectOnOtherCopy(store, task, record.path, now);
     }
   }
@@ -30,20 +38,25 @@ export function followDirectories(store: Batch, event: StoreEvent, now: Millis):
 function listAffected(view: ReadView, event: StoreEvent): readonly DirectoryRecord[] {
   if (event.kind !== "update") return [];
   if (event.table === "resource" && event.object.kind === directoryRecords.kind) {
-    const record = directoryRecords.read(event.object);
-    return directoryRecords.read(event.old).nodeId === record.nodeId ? [] : [record];
+    const [old, record] = [directoryRecords.read(event.old), directoryRecords.read(event.object)];
+    if (old.nodeId === record.nodeId) return [];
+    // An empty directory is no old copy, but its users must not stay there either.
+    const isLeft = old.localOn === old.hostname && old.hostname !== record.hostname;
+    const left = new Set([...record.formerHostnames, ...(isLeft ? [old.hostname] : [])]);
+    return [{ ...record, formerHostnames: [...left] }];
   }
-  // A restore holds the other users on their node while the directory moves.
+  // A restore holds the readers on their node while the directory moves.
   if (event.table !== "task" || event.object.status.state !== "RUNNING") return [];
-  const paths = event.old.status.state === "RUNNING" ? [] : listPaths(event.object);
+  const paths = event.old.status.state === "RUNNING" ? [] : listRead(event.object);
   if (paths.length === 0 || wasSentOn(view, event.object)) return [];
   return paths
     .flatMap((path) => [path, ...listParents(path)])
     .flatMap((path) => listDirectories(view, path));
 }
 
-function listPaths({ spec }: Task): readonly string[] {
-  return spec.container?.mounts.flatMap((it) => hostPathOf(it) || []) ?? [];
+/** A writer's own start decides where its directory is. */
+function listRead({ spec }: Task): readonly string[] {
+  return spec.container?.mounts.flatMap((it) => (it.readonly && hostPathOf(it)) || []) ?? [];
 }
 
 /** The scheduler has then found no better node, and would return the replica again. */
