@@ -6,6 +6,7 @@ import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { getCodec } from "../../packages/proto/src/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
+import { unreportedMessage } from "../../packages/swarmd/src/core/local-data/forgotten-copies.ts";
 import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.ts";
 import { tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
 import { type Clock, systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
@@ -146,7 +147,7 @@ test.each(samples)("$commit: the backup restores every object", async ({ commit,
     nowMs: report.recordedAtMs,
     log: silentLogger,
   });
-  await expectAllObjects(paths.root, report, changedByRestore);
+  await expectAllObjects(paths.root, withUnreportedNodes(report), changedByRestore);
   const { store } = await readBackup(join(path, sampleFiles.backup), undefined);
   const byId = (objects) => Object.fromEntries(objects.map((object) => [object.id, object]));
   expect(toPlain(byId(store.resources))).toMatchObject(byId(reported(report, "resource")));
@@ -180,6 +181,21 @@ test.each(withRecords)("$commit: every image blob is intact", async ({ commit, r
   expect(report.blobs).not.toEqual({});
   expect(toPlain(await readBlobs(paths.blobs))).toEqual(report.blobs);
 });
+
+/** A swarm with host directories waits for its nodes after a restore, because any of them may have a later copy. */
+function withUnreportedNodes(report: Report): Report {
+  if (!reported(report, "resource").some(({ kind }) => kind === resourceKinds.directory))
+    return report;
+  const unreported = { state: "UNKNOWN", message: unreportedMessage };
+  const objects = Object.entries(report.objects).map(([key, it]) => {
+    const isReady = key.startsWith("node ") && it.status.state === "READY";
+    if (!isReady) return [key, it];
+    // The write gives the node a new version and time.
+    const meta = { createdAt: it.meta.createdAt };
+    return [key, { ...it, meta, status: { ...it.status, ...unreported } }];
+  });
+  return { ...report, objects: Object.fromEntries(objects) };
+}
 
 /** Each test has its own copy, because opening a state directory may change it. */
 async function unpack(commit: string) {
