@@ -70,7 +70,7 @@ function listUnlocatedVolumes(
   );
 }
 
-/** Includes the nodes that constraints exclude, because their files must not be passed over either. */
+/** Includes the nodes that constraints exclude, because their files must not be ignored either. */
 function listReporting(state: SwarmState): readonly Node[] {
   return state
     .find("node", { by: "all" })
