@@ -51,7 +51,7 @@ import {
   storageOf,
   targetOf,
 } from "./mounted-data.ts";
-import { findMovedServer } from "./moved-server.ts";
+import { compareServers, findMovedServer } from "./moved-server.ts";
 import { isRemoved, listOwned, listRead, type OwnedData } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
 import { createdAt, findMovedPath, listPredecessors } from "./predecessors.ts";
@@ -90,8 +90,9 @@ function compareWith(
       .filter(({ spec }) => programOf(spec.task) === programOf(service.spec.task))
       .some((it) => createdAt(it) > createdAt(service));
   const mayLose = before === undefined || mayLoseData(service.spec, after);
+  const server = compareServers(service, after, proposal);
   const isCompared =
-    mayLose || maySplit(service.spec, after) || stopsOnPausedNode(change, proposal);
+    mayLose || server || maySplit(service.spec, after) || stopsOnPausedNode(change, proposal);
   const owned = isCompared ? listOwned(proposal, service).filter((it) => !isTaken(it)) : [];
   const losses = (mayLose ? owned : []).flatMap((it) => {
     const loss = findLoss(service, it, change, proposal);
@@ -104,7 +105,7 @@ function compareWith(
     ...losses,
     ...(mayLose && !isGone ? findUnreachableReads(service, after, proposal) : []),
     ...findEmptyReplicas(service, owned, change, proposal.state),
-    ...findMovedServer(service, owned, after),
+    ...(server ? findMovedServer(service, owned, after, server) : []),
     ...findLeftCopies(service, change, proposal),
     ...findDistantData(service, filled, change, proposal),
   ];

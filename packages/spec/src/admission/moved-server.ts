@@ -1,37 +1,89 @@
 // A database server that is given another data directory, or other file names, starts empty, although its mounts stay the same.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isEqual } from "../equal.ts";
+import {
+  noRedisFiles,
+  type RedisFiles,
+  readRedisFiles,
+  redisDirectory,
+} from "../local-data/redis-files.ts";
 import {
   findStatedDirectory,
   isRedis,
   listDefaultDirectories,
   listRedisFileFlags,
 } from "../local-data/server-directory.ts";
+import { listMembers } from "../pods/members.ts";
 import { listSeenAt, mountsOf, sourceAt, targetOf } from "./mounted-data.ts";
 import type { OwnedData } from "./owned-data.ts";
+import type { Proposal } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
+
+type Advice = Record<"reason" | "remedy", string>;
+
+export interface ServerChange {
+  /** The directories that the server may use before and after the change. */
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  readonly moved: Advice;
+  /** Set if Redis would load other files even from the same directory. */
+  readonly ignored: Advice | undefined;
+}
+
+/** Returns undefined if the server looks for its data where it did. */
+export function compareServers(
+  before: Service,
+  after: ServiceSpec,
+  proposal: Proposal,
+): ServerChange | undefined {
+  if (!hasSettings(before) || mountsOf(before.spec).length === 0) return undefined;
+  const [oldTask, task] = [before.spec.task, after.task];
+  const asRedis = isRedis(oldTask) || isRedis(task);
+  const files = asRedis ? readComparableFiles(before, after, proposal) : [];
+  const old = findStatedDirectory(oldTask, task, files[0]);
+  const next = findStatedDirectory(task, oldTask, files[1]);
+  const ignored = asRedis ? findIgnoredFiles(before.spec, after, files) : undefined;
+  if (old === next && ignored === undefined) return undefined;
+  const hints = [old, next, ...mountsOf(before.spec).map(targetOf)];
+  const defaults = asRedis ? [redisDirectory] : listDefaultDirectories(hints);
+  const describe = (stated: string): string => stated || "its image's default";
+  const how = isFromFile(files, "dir")
+    ? "with 'dir' in its configuration file"
+    : `from ${describe(old)} to ${describe(next)}`;
+  const moved: Advice = {
+    reason: `the data directory of ${after.annotations.name} changes ${how}, so its server would start without the data that it has`,
+    remedy:
+      "keep the earlier setting, or first stop the service and move its files; they stay where they are in any case",
+  };
+  return { from: old ? [old] : defaults, to: next ? [next] : defaults, moved, ignored };
+}
+
+/** Returns nothing if settings may have moved to or from a file that cannot be read. A removed service's record has no files. */
+function readComparableFiles(
+  before: Service,
+  after: ServiceSpec,
+  proposal: Proposal,
+): readonly RedisFiles[] {
+  if (before.meta.version.index === 0) return [];
+  const files = [before.spec, after].map(({ task }) => {
+    const { container } = listMembers(task)[0].spec;
+    return container ? readRedisFiles(container, (it) => proposal.readFile(it)) : noRedisFiles;
+  });
+  return isEqual(files[0]?.unread, files[1]?.unread) ? files : [];
+}
+
+/** A finding must not quote a config or a secret. */
+function isFromFile(files: readonly RedisFiles[], name: string): boolean {
+  return files.some(({ settings }) => settings.has(name));
+}
 
 export function findMovedServer(
   before: Service,
   owned: readonly OwnedData[],
   after: ServiceSpec,
+  { from, ignored, moved, to }: ServerChange,
 ): readonly DataChange[] {
-  // An image that replaces Redis has its settings, whatever its name.
-  const asRedis = isRedis(before.spec.task) || isRedis(after.task);
-  const [old = "", next = ""] = [before.spec, after].map(({ task }) =>
-    findStatedDirectory(task, asRedis),
-  );
-  const ignored = asRedis ? findIgnoredFiles(before.spec, after) : undefined;
-  if ((old === next && ignored === undefined) || !hasSettings(before)) return [];
-  const hints = [old, next, ...mountsOf(before.spec).map(targetOf)];
-  const defaults = asRedis ? ["/data"] : listDefaultDirectories(hints);
-  const [from, to] = [old ? [old] : defaults, next ? [next] : defaults];
-  const describe = (stated: string): string => stated || "its image's default";
-  const moved: Advice = {
-    reason: `the data directory of ${after.annotations.name} changes from ${describe(old)} to ${describe(next)}, so its server would start without the data that it has`,
-    remedy:
-      "keep the earlier setting, or first stop the service and move its files; they stay where they are in any case",
-  };
   const left = owned.flatMap(({ mount, slot }) => {
     const sees = (spec: ServiceSpec, path: string, source: string | undefined): boolean =>
       source !== undefined && listSeenAt(spec, slot, path).some((it) => it.source === source);
@@ -54,10 +106,13 @@ export function findMovedServer(
   }));
 }
 
-type Advice = Record<"reason" | "remedy", string>;
-
-function findIgnoredFiles(before: ServiceSpec, after: ServiceSpec): Advice | undefined {
-  const [old, next] = [listRedisFileFlags(before.task), listRedisFileFlags(after.task)];
+function findIgnoredFiles(
+  before: ServiceSpec,
+  after: ServiceSpec,
+  files: readonly RedisFiles[],
+): Advice | undefined {
+  const old = listRedisFileFlags(before.task, files[0]);
+  const next = listRedisFileFlags(after.task, files[1]);
   const at = old.findIndex((flag, index) => flag !== next[index]);
   if (at < 0) return undefined;
   // With the append-only file, Redis does not load its snapshot, and overwrites it at the next save.
@@ -67,8 +122,12 @@ function findIgnoredFiles(before: ServiceSpec, after: ServiceSpec): Advice | und
       : next[at] === "--appendonly no"
         ? "stop the writes, run 'SAVE' in the running server"
         : "stop the service, rename its files to match";
+  const name = /\w+/.exec(old[at] ?? "")?.[0] ?? "";
+  const how = isFromFile(files, name)
+    ? `'${name}' with its configuration file`
+    : `from '${old[at]}' to '${next[at]}'`;
   return {
-    reason: `${after.annotations.name} changes from '${old[at]}' to '${next[at]}', so Redis would load other files, and may lose the keys that it has`,
+    reason: `${after.annotations.name} changes ${how}, so Redis would load other files, and may lose the keys that it has`,
     remedy: `keep the earlier setting, or first ${carry}, and then accept the risk${at === 0 ? " without changing a file name" : ""}`,
   };
 }

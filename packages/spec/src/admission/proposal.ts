@@ -25,6 +25,7 @@ import { meetsConstraints, NodeSelector } from "../constraint.ts";
 import { withKeptMounts } from "../local-data/anonymous-volumes.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { hasMarkedMounts } from "../local-data/kept-mounts.ts";
+import type { FileReference } from "../pods/file-targets.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
@@ -111,6 +112,7 @@ export class Proposal {
     config: [],
     secret: [],
   };
+  readonly #createdData = new Map<string, Uint8Array>();
   readonly #wholeState: SwarmState;
   readonly #displaced: Service[] = [];
   readonly #eligible = new Map<string, ReadonlySet<Node>>();
@@ -159,6 +161,12 @@ export class Proposal {
     const index = this.#indexes.get(listKeys) ?? groupByEach(this.specs, listKeys);
     this.#indexes.set(listKeys, index);
     return index.get(key) ?? [];
+  }
+
+  /** Returns undefined if the content is withheld: a client cannot read secrets, and an earlier one's dry run has one byte. */
+  readFile({ id, kind }: FileReference): Uint8Array | undefined {
+    const data = this.#createdData.get(id) ?? this.state.get(kind, id)?.spec.data;
+    return data && data.length > 1 ? data : undefined;
   }
 
   sees(stack: string | undefined): boolean {
@@ -265,6 +273,8 @@ export class Proposal {
     if (createNetwork?.spec) this.networks.push(createNetwork.spec);
     if (createConfig?.spec) this.createdFiles.config.push(createConfig.spec);
     if (createSecret?.spec) this.createdFiles.secret.push(createSecret.spec);
+    const file = (createConfig ?? createSecret)?.spec;
+    if (file && change.createdId) this.#createdData.set(change.createdId, file.data);
     const grantee =
       change.addUser ?? change.updateUser ?? (change.addLoginRule ?? change.updateLoginRule)?.rule;
     if (grantee?.grant) this.grants.set(grantee.name, grantee.grant);

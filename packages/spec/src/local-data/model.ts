@@ -84,6 +84,7 @@ export {
 } from "./path-surveys.ts";
 export { describeDoubt, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
+export { selectRedisLines } from "./redis-files.ts";
 export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
 export { withoutRivals } from "./rival-directories.ts";
 export { findRole, listAssumedScratch } from "./roles.ts";

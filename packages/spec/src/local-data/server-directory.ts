@@ -4,6 +4,7 @@ import type { TaskSpec } from "@swarmkit/proto/types";
 import { listMembers } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { normalizeTarget } from "../policies/data-policies.ts";
+import { noRedisFiles, type RedisFiles } from "./redis-files.ts";
 
 /** Matches the settings of PostgreSQL, MariaDB and MySQL. */
 export const dataSetting: RegExp =
@@ -13,19 +14,31 @@ const redisSetting = /\s--dir\s["']?(\/[^\s"']*)/g;
 const redisFileSetting =
   /[\s=]["']?--(appendonly|dbfilename|appendfilename|appenddirname)\s+["']?([^\s"']+)/g;
 
-/** Returns the directory that the main container's settings name, or "" if they leave it to the image. */
-export function findStatedDirectory(task: TaskSpec, asRedis: boolean = isRedis(task)): string {
+/**
+ * Returns the directory that the main container's settings name, or "" if they leave it to the image. An image that
+ * replaces a server has its settings, whatever its name, so `other` is the version with which the task is compared.
+ */
+export function findStatedDirectory(
+  task: TaskSpec,
+  other: TaskSpec = task,
+  { settings }: RedisFiles = noRedisFiles,
+): string {
   const { dir = "" } = listMembers(task)[0].spec.container ?? {};
   const read = (pattern: RegExp): string | undefined =>
     [...joinSettings(task).matchAll(pattern)].at(-1)?.[1];
-  const path = read(dataSetting) ?? (asRedis ? (read(redisSetting) ?? dir) : "");
+  const ofRedis = [task, other].some(isRedis) && (read(redisSetting) ?? settings.get("dir") ?? dir);
+  const path = read(dataSetting) ?? (ofRedis || "");
   return path && normalizeTarget(path);
 }
 
 /** Returns the flags that select the files from which Redis loads its keys, with their defaults. It ignores all other files. */
-export function listRedisFileFlags(task: TaskSpec): readonly string[] {
+export function listRedisFileFlags(
+  task: TaskSpec,
+  { settings }: RedisFiles = noRedisFiles,
+): readonly string[] {
   const matches = [...joinSettings(task).matchAll(redisFileSetting)];
-  const read = (name: string): string | undefined => matches.findLast((it) => it[1] === name)?.[2];
+  const read = (name: string): string | undefined =>
+    matches.findLast((it) => it[1] === name)?.[2] ?? settings.get(name);
   const flag = (name: string, fallback: string): string => `--${name} ${read(name) ?? fallback}`;
   if (read("appendonly")?.toLowerCase() !== "yes")
     return ["--appendonly no", flag("dbfilename", "dump.rdb")];

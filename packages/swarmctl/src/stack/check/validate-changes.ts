@@ -17,6 +17,7 @@ import {
 } from "@swarmkit/spec";
 import { admissionRules, checkServiceSettings } from "@swarmkit/spec/admission";
 import type { Place, Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { selectRedisLines } from "@swarmkit/spec/data-model";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { splitMark } from "@swarmkit/spec/pods";
 import { awaitsHook } from "@swarmkit/spec/releases";
@@ -167,7 +168,7 @@ export async function compareSecrets(
 
 /**
  * Strips data that validation does not need, because five configs could exceed the request limit. Only templates and
- * the user lists of routes need it, and sizes were checked on load.
+ * the user lists of routes need more than Redis's settings, and sizes were checked on load.
  */
 export function withoutPlainData(
   changes: readonly PlannedChange[],
@@ -195,7 +196,7 @@ export function withoutPlainData(
       return { updateConfig: { ...updateConfig, spec: { ...updateConfig.spec, data: undefined } } };
     }
     if (spec === undefined || spec.templating !== undefined) return change;
-    const creation = { spec: { ...spec, data: spec.data.subarray(0, 1) } };
+    const creation = { spec: { ...spec, data: selectRedisLines(spec.data) } };
     const request = createSecret ? { createSecret: creation } : { createConfig: creation };
     return { ...change, ...request };
   });
