@@ -61,6 +61,11 @@ function toReleaseLabels({ canary, hook }: Change): Readonly<Record<string, stri
   };
 }
 
+/** A global service cannot be backed up. */
+function toBackupLabels({ method = "live", mode }: Change): Readonly<Record<string, string>> {
+  return mode === "global" ? {} : (methodLabels[method] ?? {});
+}
+
 function withoutEmpty(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== ""));
 }
@@ -75,7 +80,7 @@ export function toComposeFile(project: Readonly<Record<string, Change>>): string
     const { image = "box", order, replicas = "1", roles = "none", version = "1" } = all;
     const deploy = {
       labels: {
-        ...(listMounts(all).some((it) => !it.readonly) && methodLabels[all["method"] ?? "live"]),
+        ...(listMounts(all).some((it) => !it.readonly) && toBackupLabels(all)),
         ...(roles !== "none" && { [rolesLabel]: roles }),
         ...withoutEmpty(toReleaseLabels(all)),
       },
@@ -125,7 +130,7 @@ export function toCommand(name: string, change: Change, spec: ServiceSpec | unde
   ].filter(Boolean);
   if (spec)
     return `service update -d ${name} ${flags.join(" ")} ${image ? `--image ${image}` : ""}`;
-  const labels = Object.entries(methodLabels[change["method"] ?? "live"] ?? {});
+  const labels = Object.entries(toBackupLabels(change));
   flags.push(...labels.map(([key, value]) => `-l ${key}=${value}`));
   return `service create -d --name ${name} --restart-delay 1s ${flags.join(" ")} ${image ?? "box"}`;
 }
