@@ -20,6 +20,8 @@ export interface SlotRecord {
   readonly nodeId: string;
   /** The volume names, with their templates unexpanded. */
   readonly volumes: readonly string[];
+  /** The volumes that the slot's last task has only read on this node. */
+  readonly readVolumes?: readonly string[];
   /** The container paths of the kept anonymous volumes, URI-encoded. A recreated service keeps them too. */
   readonly keptPaths: readonly string[];
   /** False if the leader that wrote the record kept no index of volume copies. */
@@ -29,7 +31,15 @@ export interface SlotRecord {
 export const slotRecords: RecordKind<SlotRecord> = defineRecordKind<SlotRecord>(
   resourceKinds.slot,
   "The node that has the local volumes of each replica",
-  { serviceId: "", slot: 0, nodeId: "", volumes: [], keptPaths: [], isIndexed: false },
+  {
+    serviceId: "",
+    slot: 0,
+    nodeId: "",
+    volumes: [],
+    readVolumes: [],
+    keptPaths: [],
+    isIndexed: false,
+  },
 );
 
 /** docs/inside/stateful.md describes the phases and who advances them. */

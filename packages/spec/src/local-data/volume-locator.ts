@@ -7,15 +7,16 @@ import { findServiceOf, inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { cacheByIdentity, findRecord, groupByEach, type SwarmState } from "../swarm-state.ts";
+import { newestFirst } from "../text/time.ts";
 import { usersOf } from "./copy-users.ts";
 import { type CurrentCopy, followData } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import { fitsOnOneNode } from "./directories.ts";
 import { takenOverBy } from "./kept-mounts.ts";
 import { protectsPlace } from "./protection.ts";
-import { slotRecords } from "./records.ts";
+import { type SlotRecord, slotRecords } from "./records.ts";
 import { keyOfSlot } from "./slot-locator.ts";
-import { findCurrent, listCopies } from "./volume-index.ts";
+import { findCopy, findCurrent, listCopies } from "./volume-index.ts";
 import {
   isPerNodeWriter,
   isSpread,
@@ -189,10 +190,12 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   candidates = candidates.filter(
     (current) => !current.record.isPerNode || (!isOneOfMany && nodesOf(state, current).length > 0),
   );
-  const lastNodeId = findRecord(state, slotRecords, keyOfSlot(owner, user.slot))?.nodeId;
+  const last = findRecord(state, slotRecords, keyOfSlot(owner, user.slot));
+  if (hasEmptyCopy(request, last, candidates)) return [];
+  const lastNodeId = mount.isWritable ? undefined : (last?.nodeId ?? findReaderNodeId(request));
   const preferences: readonly ((current: CurrentCopy) => boolean)[] = [
     (current) => nodesOf(state, current).some(({ id }) => hasWriter(state, id, mount.name)),
-    ({ record }) => !mount.isWritable && record.nodeId === lastNodeId,
+    ({ record }) => record.nodeId === lastNodeId,
     ({ record }) => record.serviceId === owner.id,
     ({ record }) => state.get("service", record.serviceId) !== undefined,
     (current) => nodesOf(state, current).some((node) => meetsConstraints(user.spec, node)),
@@ -212,6 +215,31 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
     ({ record }) => record.isPerNode || (isReader && record.generation === 0),
   );
   return areEqual ? candidates.slice(0, 1) : candidates;
+}
+
+/** A slot that writes nothing has no record, so only its tasks tell which copy it has read. */
+function findReaderNodeId({
+  mount,
+  state,
+  user: { serviceId, slot },
+}: Request): string | undefined {
+  return state
+    .find("task", { by: "slot", serviceId, slot })
+    .filter((it) => it.status.container?.containerId && findMount(it, mount.name))
+    .sort(newestFirst)[0]?.nodeId;
+}
+
+/** Where each node has separate data, a reader keeps the volume beside its own data, even if no writer has filled it. */
+function hasEmptyCopy(
+  { mount, state }: Request,
+  last: SlotRecord | undefined,
+  candidates: readonly CurrentCopy[],
+): boolean {
+  if (mount.isWritable || !last?.readVolumes?.includes(mount.source)) return false;
+  const own = findCopy(state, mount.name, last.nodeId);
+  if (state.get("node", last.nodeId) === undefined || (own && !isUnusedCopy(own))) return false;
+  const others = candidates.filter(({ record }) => record.nodeId !== last.nodeId);
+  return others.length > 0 && others.every(({ record }) => record.isPerNode);
 }
 
 /** A new slot of several takes over from the same slot of a removed service. The first also takes a sole copy that is no other slot's. */

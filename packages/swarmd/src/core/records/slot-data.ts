@@ -16,7 +16,12 @@ import { defaultsPolicy } from "@swarmkit/spec/defaults";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { listKeptPaths } from "@swarmkit/spec/kept-mounts";
 import { readLabel } from "@swarmkit/spec/labels";
-import { listVolumeMounts, localVolumesOf, slotRecords } from "@swarmkit/spec/local-data";
+import {
+  listVolumeMounts,
+  localVolumesOf,
+  readOnlyVolumesOf,
+  slotRecords,
+} from "@swarmkit/spec/local-data";
 import {
   type Labeled,
   type Policy,
@@ -26,7 +31,7 @@ import {
 } from "@swarmkit/spec/policies";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
-import { changeRecord, listRecords, putRecord, removeRecord } from "./records.ts";
+import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export function findReplaceAfterMs(view: ReadView, service: Service, task: Task): number {
   const owner = view.get("service", ownerIdOf(service.spec) ?? "");
@@ -78,8 +83,16 @@ export function recordDataNode(
   if (!tracksSlots(transaction, spec)) return;
   const volumes = localVolumesOf(ran ?? spec.task);
   const keptPaths = listKeptPaths(ran ?? spec.task);
+  const key = keyOfSlot(service, slot);
+  const old = findRecord(transaction, slotRecords, key);
+  const readVolumes = ran
+    ? readOnlyVolumesOf(ran)
+    : (old?.nodeId === nodeId && old.readVolumes) || [];
   const record = { serviceId: service.id, slot, nodeId, volumes, keptPaths, isIndexed: true };
-  putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
+  putRecord(transaction, slotRecords, key, {
+    ...record,
+    ...(readVolumes.length > 0 && { readVolumes }),
+  });
 }
 
 /** For a recovery. Only a protected service's replicas keep their records, until `succeedSlots` has seen the new hosts. */
