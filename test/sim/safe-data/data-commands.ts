@@ -152,7 +152,12 @@ export class DataCommands {
     // A directory that has returned to a mounted path is in use, although a running container still has its stand-in.
     const listReturned = ({ host, location, source }: Sight) =>
       source.startsWith("/") && location !== source ? disks.read(host, source) : [];
-    const inUse = new Set(current.flatMap((it) => [...it.writes, ...listReturned(it)]));
+    // A slot that has been scaled away returns to all that its volume has by then.
+    const listAwaiting = ({ host, isWritable, replica, source }: Sight) =>
+      isWritable && source !== "" && !replicas.isRunning(replica) ? disks.read(host, source) : [];
+    const inUse = new Set(
+      current.flatMap((it) => [...it.writes, ...listReturned(it), ...listAwaiting(it)]),
+    );
     let last: readonly [Sight, OldCopy] | undefined;
     // A directory that contains a mount, even a read-only one, must not be offered for removal.
     const isAround = ({ host, source }: Sight) =>

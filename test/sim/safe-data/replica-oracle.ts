@@ -34,6 +34,7 @@ export interface Container {
   readonly host: string;
   /** Whether the user has chosen the host with a constraint, or with global mode. */
   readonly isPinned: boolean;
+  readonly isGlobal: boolean;
   readonly mounts: readonly Mounted[];
 }
 
@@ -155,10 +156,13 @@ export class ReplicaOracle {
     this.#look(container);
   }
 
-  /** Rule: a hook has the files that its service's first replica has in the same mount. */
+  /** Rule: a hook has the files that its service's first replica has in the same mount, or its global task on that host. */
   checkHook(service: string, host: string, mounts: readonly Mounted[]): void {
+    const { replica = `${service}.1` } =
+      [...this.#running].find((it) => it.service === service && it.isGlobal && it.host === host) ??
+      {};
     for (const mount of mounts) {
-      const before = this.#sights.get(keyOf({ replica: `${service}.1`, ...mount }));
+      const before = this.#sights.get(keyOf({ replica, ...mount }));
       const writes = this.#disks.read(host, mount.location);
       if (before?.source === mount.source && before.isWritable && this.isRunning(before.replica))
         this.#compare(before, { ...before, host, writes });
@@ -344,6 +348,13 @@ export class ReplicaOracle {
   /** Uses up the reader's consent. */
   #follows(before: Sight, after: Sight): boolean {
     if (before.host === after.host || before.isWritable) return false;
+    // Each node has separate data in a global writer's volume, so its reader may fail over.
+    const isBeside = (host: string) =>
+      this.sights.some(
+        (it) => it.isGlobal && it.isWritable && it.host === host && it.source === before.source,
+      );
+    if (!before.source.startsWith("/") && isBeside(before.host) && isBeside(after.host))
+      return true;
     // Any of the copies that a service's replicas have had apart will do for a reader whose host has left.
     if (this.#separate.has(before.source) && this.#rejoined.has(before.host)) return true;
     return (

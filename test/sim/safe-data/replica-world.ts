@@ -346,7 +346,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     const { serviceAnnotations, serviceId, spec } = task;
     const isPinned = isGlobal || (spec.placement?.constraints.length ?? 0) > 0;
     const [service, replica] = [serviceAnnotations.name, this.#replicaOf(task)];
-    const container = { service, serviceId, replica, host, isPinned, mounts };
+    const container = { service, serviceId, replica, host, isPinned, isGlobal, mounts };
     if (!isGlobal) this.#noteSlot(service, task.slot, host);
     this.#noteExits();
     this.#containers.set(task.id, container);

@@ -1,5 +1,8 @@
 // Sequences about backups and old copies that the generator has found, reduced to their essential steps.
 import { expect, test } from "vitest";
+import { isHeld } from "../../../packages/spec/src/local-data/task-moves.ts";
+import { currentOn } from "../../../packages/spec/src/local-data/volume-index.ts";
+import { Scenario } from "./scenario.ts";
 import { runSequence } from "./sequences.ts";
 
 test.each([
@@ -174,11 +177,6 @@ test.each([
     { reverted: 1 },
   ],
   [
-    "a move's task that fails before its release leaves no copy on the target",
-    "wait 1; safe; file accept db /a=./media; flags accept solo /a=own replicas=2; backup db; file accept db /c=own; restore no db last; after 8 power-off h1; after 11 power-on h1; flags accept solo /b=none; wait 6; after 2 power-off h1; ctl no service move solo.2 h1",
-    { started: 6 },
-  ],
-  [
     "a directory that returns to a reader's path is no old copy",
     "safe; file accept db /a=/srv/photos; wait 6; file yes db /a=own; wait 6; docker db /b=/srv/photos:ro; wait 6; exchange /srv/photos; flags script db version=2; wait 8",
     { reverted: 0 },
@@ -273,6 +271,16 @@ test.each([
     "safe; file accept db /a=anonymous replicas=2; file accept web /a=./data image=store; backup db; file yes db /a=spare; restore script db first; backup web; flags accept web /a=spare; restore no web last",
     { saved: 2 },
   ],
+  [
+    "a reader that has run apart from its volume's separate copies starts again after a restore",
+    "wait 1; file accept db /a=/srv/photos /c=own:ro; file accept web /a=own replicas=2; safe; backup db; restore accept db last; crash db; wait 6",
+    { restored: 1, started: 6 },
+  ],
+  [
+    "the volume of a slot that has been scaled away is no old copy, whichever service wrote it last",
+    "wait 1; safe; file accept db /a=part; file accept db replicas=2; file yes db rename=store; after 1 power-off h2; file yes store rename=db; flags no db replicas=1; power-on h2; wait 10; undo; flags script db replicas=2; wait 6",
+    { reverted: 0, started: 6 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);
@@ -296,4 +304,22 @@ test.each([
   const steps = `safe; file accept db /a=own; wait 4; backup db; file accept db ${change}; wait 4; ctl script node update h1 --availability pause; ctl script ${line}`;
   const { world } = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(world.log.join("\n")).toContain(said);
+});
+
+test("a move's task that fails before its release leaves no copy on the target", async () => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  const { onCommit } = world;
+  let hasFailed = false;
+  world.onCommit = (commit) => {
+    onCommit(commit);
+    for (const { object, table } of commit.events)
+      if (table === "task" && isHeld(object) && object.status.state === "FAILED") hasFailed = true;
+  };
+  const steps =
+    "safe; file accept db /a=./media; flags accept solo /a=own; file accept db /c=own; wait 6; after 0 power-off h1; after 1 power-on h1; ctl no service move solo.1 h1; wait 6";
+  for (const step of steps.split("; ")) await scenario.do(step);
+  expect(hasFailed).toBe(true);
+  expect(currentOn(world.view, "shop_own", "node-1")).toBeUndefined();
+  await scenario.finish();
 });

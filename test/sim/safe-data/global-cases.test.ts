@@ -1,0 +1,24 @@
+// Sequences about global writers that the generator has found, reduced to their essential steps.
+import { expect, test } from "vitest";
+import { runSequence } from "./sequences.ts";
+
+test.each([
+  [
+    "a reader of a global writer's volume fails over to another node's copy",
+    "safe; file accept db /a=own:ro; file accept web /a=own mode=global; power-off h1; wait 45",
+    { accepted: 0, started: 6 },
+  ],
+  [
+    "a global service's hook has the files of the task on its node",
+    "safe; files h3 /srv/files; file accept web /c=anonymous mode=global; file accept web hook=ok /b=/srv/files; wait 12; file accept web version=2; wait 12",
+    { started: 9 },
+  ],
+  [
+    "a reader keeps its node's copy once the global writer has unmounted the volume",
+    "safe; file accept db /a=own:ro; ctl accept service move shop_db.1 h3 --no-copy; file accept web /a=own mode=global; wait 6; file accept web /a=none; wait 12; undo; crash db; wait 6",
+    { started: 9 },
+  ],
+])("%s", async (_, steps, counts) => {
+  const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
+  expect(scenario.counts).toMatchObject(counts);
+});
