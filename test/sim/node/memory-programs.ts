@@ -68,6 +68,7 @@ export function createFinder(files: MemoryFiles): Finder {
     sync: async (directory) => void files.get(directory),
     measure: async (it) => ({ bytes: sizeOf(it), apparentBytes: sizeOf(it), isDense: true }),
     measureUsage: async (place) => sizeOf(pathOf(place)),
+    countFiles: async (it) => ({ files: files.walk(pathOf(it)).size, bytes: sizeOf(pathOf(it)) }),
     isChangedSince: async (directory, time) => listChanged(directory, time).length > 0,
     listChanges: (directory, { query }) =>
       toBytes(() => listChanged(directory, query.since * 1000).join("")),

@@ -51,7 +51,8 @@ test.each([
     expect(refused.stderr).toMatch(/stack rm shop.*repeat this command/);
     await hosts.ctl("stack rm shop");
   }
-  const moved = await deploy(hosts, home);
+  // The project's files are smaller than those that the service has written since.
+  const moved = await deploy(hosts, isWritten ? `${home} --accept-risk drop:shop_web:/data` : home);
   expect(moved.stderr).not.toMatch(/tar |away/);
   expect(moved.exitCode, moved.stderr).toBe(0);
   expect(hosts.runningOn, moved.stderr).toEqual(["node-3"]);

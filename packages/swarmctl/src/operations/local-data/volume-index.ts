@@ -28,6 +28,8 @@ export async function loadVolumeIndex(client: ControlClient): Promise<SwarmState
 interface InspectionQuery {
   /** Also measures a path of the host. */
   readonly size?: boolean;
+  /** Also counts the files at a path of the host. */
+  readonly count?: boolean;
   /** The entries that `isBare` does not count. */
   readonly ignore?: readonly string[];
 }
@@ -52,6 +54,8 @@ export async function inspectCopy(
 }
 
 const pathAnswerMsMax = 10_000;
+/** A count visits every file. */
+const countMsMax = 120_000;
 
 /** Returns undefined if the node cannot tell, or the user may not ask. */
 export async function inspectPath(
@@ -62,7 +66,8 @@ export async function inspectPath(
 ): Promise<VolumeInspection | undefined> {
   if (node.status.state !== "READY" || !hasFeature(node, "host-paths")) return undefined;
   const answered = new AbortController();
-  const timeout = pause(pathAnswerMsMax, answered.signal).then(() => undefined);
+  const limitMs = query.count ? countMsMax : pathAnswerMsMax;
+  const timeout = pause(limitMs, answered.signal).then(() => undefined);
   return await Promise.race([inspectCopy(client, node, toRequestName(path), query), timeout])
     .catch(() => undefined)
     .finally(() => answered.abort());

@@ -24,6 +24,7 @@ import { byName, ofStack } from "../present.ts";
 import { checkUnseenFiles, isProtectedData } from "./check-checkout.ts";
 import { findGaps, type Gap, reportGaps } from "./check-files.ts";
 import { checkIdentity, findWritten, isRenamed } from "./check-identity.ts";
+import { findPartialCopy } from "./check-partial.ts";
 import { findLastNode, findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
 import { formatCopy } from "./copy-command.ts";
 import { type Contents, inspectContents, inspectExcept } from "./home-contents.ts";
@@ -52,6 +53,7 @@ export async function checkHome(
 ): Promise<{ readonly doubtful: readonly Destination[]; readonly risks: readonly Risk[] }> {
   const gaps: Gap[] = [];
   const doubtful: Destination[] = [];
+  const risks: Risk[] = [];
   const { home, isForced } = change;
   const { present, relative, stack } = facts;
   const deployed = unfoldPresent(
@@ -68,7 +70,7 @@ export async function checkHome(
     const eligible = present.nodes.filter(
       (it) => it.spec.availability !== "DRAIN" && isEligible(owner, it),
     );
-    const isMoved = isForced && (await checkMove(context, change, mount, facts, problems));
+    const isMoved = isForced && (await checkMove(context, change, mount, facts, problems, risks));
     if (!path.startsWith("/")) {
       problems.refuse(place, {
         what: `${nameMount(mount)} cannot be mounted`,
@@ -109,7 +111,7 @@ export async function checkHome(
       await checkIdentity(context, destination, facts, problems);
     }
   }
-  const risks = await reportGaps(context, gaps, facts, problems);
+  risks.push(...(await reportGaps(context, gaps, facts, problems)));
   return { doubtful: doubtful.filter(({ nodes }) => nodes.length > 0), risks };
 }
 
@@ -185,6 +187,7 @@ async function checkMove(
   mount: RelativeMount,
   facts: HomeFacts,
   problems: Problems,
+  risks: Risk[],
 ): Promise<boolean> {
   const { data, present, stack } = facts;
   if (mount.isReadOnly || home.exempt.includes(mount.owner.name)) return false;
@@ -219,8 +222,12 @@ async function checkMove(
     return true;
   }
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return false;
+  const move = source && target && { mount, source, from, target, to };
+  const partial =
+    move && found?.hasFiles && left?.hasFiles && (await findPartialCopy(context, move, facts));
+  if (partial) risks.push(partial);
   if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
-  if (isUnused && found?.hasFiles) return true;
+  if (partial || (isUnused && found?.hasFiles)) return true;
   if (found?.hasFiles)
     problems.warn(mount.place, {
       what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,

@@ -45,6 +45,7 @@ const requests = {
     query: {
       outer: "text?",
       size: "flag?",
+      count: "flag?",
       subpath: "text?",
       tasks: "flag?",
       except: "list?",

@@ -1,5 +1,6 @@
 // Everything that the volume code does to its host, apart from the engine. `host-disk.ts` is the real implementation, and
 // the simulations have one in memory. Each directory is a volume's, or comes from `locatePath`.
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
 import type { Millis } from "../../../core/lib/time.ts";
 import type {
@@ -80,6 +81,8 @@ export interface Finder {
   measure(directory: string, signal: AbortSignal): Promise<VolumeSize>;
   /** Returns the disk usage in bytes. */
   measureUsage(place: DataPlace, signal: AbortSignal): Promise<number>;
+  /** Unlike the disk usage, the result is the same for a copy on any file system. Undefined if something cannot be read. */
+  countFiles(place: DataPlace, signal: AbortSignal): Promise<VolumeInspection["counted"]>;
   isChangedSince(directory: string, time: Millis, signal: AbortSignal): Promise<boolean>;
   /** Lists the files that changed since a checkpoint. rsync alone would miss those with the same size and mtime. */
   listChanges(directory: string, call: Call<"changes">): Bytes;

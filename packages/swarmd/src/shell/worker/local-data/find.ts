@@ -30,6 +30,17 @@ export const finder: Finder = {
     return Number.parseInt(usage, 10);
   },
 
+  async countFiles({ directory, file = "" }, signal) {
+    const script = `find "./$1" -path ./lost+found -prune -o -type f -printf '%s\\0' || printf 'unreadable\\0'`;
+    const program = startConfined({ directory, access: "ro", script, words: [file], signal });
+    let [files, bytes] = [0, 0];
+    for await (const size of readRecords(streamOutput(program))) {
+      files += 1;
+      bytes += Number(size);
+    }
+    return Number.isNaN(bytes) ? undefined : { files, bytes };
+  },
+
   async isChangedSince(directory, time, signal) {
     const script = 'exec find . -mindepth 1 -newerct "@$1" -print -quit';
     const words = [(Math.ceil(time) / 1000).toFixed(3)];

@@ -68,6 +68,9 @@ export const handlers: Handlers = {
         isBare:
           found.pathType === "directory" &&
           (await isBareTree(disk, path, query.ignore).catch(() => false)),
+        counted: query.count
+          ? await disk.countFiles(await volumes.locateData(name, signal), signal)
+          : undefined,
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
         isReadOnly: await disk.isReadOnly(path),
         mountPoint: findMountPoint(disk, real),

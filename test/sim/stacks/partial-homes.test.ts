@@ -1,0 +1,60 @@
+// A stack's home moves from node-2 to node-3, to which the user has copied some or all of its files.
+import { expect, test } from "vitest";
+import type { Files } from "../node/memory-files.ts";
+import { AnsweringHosts, server, web } from "./directory-hosts.ts";
+
+const path = `${server.dir}/data`;
+const compose = web("./data");
+const whole = { one: "11", "sub/two": "22", empty: "" };
+const move = "stack deploy --home node-3";
+const consent = "--accept-risk drop:shop_web:/data";
+
+async function copy(files: Files, defaults = "safe"): Promise<AnsweringHosts> {
+  const hosts = new AnsweringHosts();
+  await hosts.ctl(`cluster update --defaults ${defaults}`);
+  await hosts.ctl("stack deploy", compose);
+  hosts.node("node-2").write(path, whole);
+  await hosts.wait(4000);
+  await hosts.ctl("stack rm shop");
+  hosts.node("node-3").write(path, files);
+  return hosts;
+}
+
+test.each([
+  [{ one: "11" }, "fewer files (1)"],
+  [{ one: "11", "sub/two": "22" }, "fewer files (2)"],
+  [{ ...whole, one: "1" }, "fewer bytes (3)"],
+])("a partial copy is a risk: %j", async (files, reason) => {
+  const hosts = await copy(files);
+  for (const line of [move, `${move} --lenient`]) {
+    const output = await hosts.ctl(line, compose, server, 1);
+    expect(output).toContain(reason);
+    expect(output).toContain(consent);
+  }
+  expect(hosts.tasks).toEqual([]);
+  hosts.node("node-3").write(path, whole);
+  await hosts.ctl(move, compose);
+  expect(hosts.runningOn).toEqual(["node-3"]);
+});
+
+test("the risk of a partial copy is accepted once", async () => {
+  const hosts = await copy({ one: "11" });
+  await hosts.ctl(`${move} ${consent}`, compose);
+  await hosts.ctl(move, compose);
+  expect(hosts.runningOn).toEqual(["node-3"]);
+});
+
+test("an earlier home that lacks later files is a risk", async () => {
+  const hosts = await copy(whole);
+  await hosts.ctl(move, compose);
+  await hosts.writeFiles(path);
+  await hosts.ctl("stack rm shop");
+  const output = await hosts.ctl("stack deploy --home node-2 --lenient", compose, server, 1);
+  expect(output).toContain("fewer files (3)");
+});
+
+test.each(["down", "unprotected"])("a source that is %s is not compared", async (state) => {
+  const hosts = await copy({ one: "11" }, state === "down" ? "safe" : "docker");
+  if (state === "down") await hosts.setPower("node-2", false);
+  expect(await hosts.ctl(move, compose)).toContain("have not been compared");
+});
