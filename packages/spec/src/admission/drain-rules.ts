@@ -17,6 +17,7 @@ import { listDataOn } from "../local-data/node-data.ts";
 import { protectsData } from "../local-data/protection.ts";
 import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
 import { readUnfitWait, repairObstacle } from "../local-data/task-moves.ts";
+import { expandSource } from "../local-data/templated-sources.ts";
 import { statusOf } from "../local-data/volume-index.ts";
 import { sharersOf } from "../local-data/volume-locator.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
@@ -202,7 +203,9 @@ function findUnmovedVolumes(
   const names = listNeededVolumes(node, state)
     .filter((copy) => !moved.has(copy.name) && !reported.includes(copy.writer))
     .map(({ name }) => name);
-  const global = tasks.filter(({ slot }) => slot === 0).flatMap(({ spec }) => localVolumesOf(spec));
+  const global = tasks
+    .filter(({ slot }) => slot === 0)
+    .flatMap((task) => localVolumesOf(task.spec).map((it) => expandSource(it, task, node)));
   const left = [...new Set([...names, ...global.filter((name) => !moved.has(name))])];
   // Old copies can be many, and would bury the volumes that are in use.
   const old = left.filter((name) => !global.includes(name) && sharersOf(state, name).length === 0);
