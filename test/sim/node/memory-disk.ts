@@ -54,8 +54,8 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
     isReadOnly: async (path) => files.fileSystemOf(path).isReadOnly,
     async statfs(path) {
       files.get(path);
-      const { isFull, type } = files.fileSystemOf(path);
-      return { ...capacity, type, bavail: isFull ? 0 : capacity.blocks, ffree: capacity.files };
+      const { freeBlocks = capacity.blocks, isFull, type } = files.fileSystemOf(path);
+      return { ...capacity, type, bavail: isFull ? 0 : freeBlocks, ffree: capacity.files };
     },
     identify: async (path) => `${files.get(path).ino}:${files.get(path).birthtimeMs}`,
     opendir: async (path) => toEntries([...files.list(path).keys()]),

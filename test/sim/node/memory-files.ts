@@ -18,6 +18,8 @@ let systemCount = 0;
 class FileSystem {
   readonly name = `system-${++systemCount}`;
   isFull = false;
+  /** Is only reported. Undefined for an empty disk. */
+  freeBlocks: number | undefined;
   /** Is only reported. Writes still succeed. */
   isReadOnly = false;
   readonly type: number;

@@ -136,7 +136,7 @@ export class SimulatedNode implements MemoryHost {
   }
 
   /** The host's own disk. */
-  get disk(): { isFull: boolean } {
+  get disk(): { isFull: boolean; freeBlocks: number | undefined } {
     return this.#files.own;
   }
 

@@ -450,7 +450,8 @@ test("no task starts on a named volume until the copy of the anonymous one has s
   const files = world.write("row");
   const { node } = present(world.list()[0], "the replica");
   node.copyError = "no space left";
-  await world.attempt({ db: { ...fromImage, volumes: ["data:/a"] } });
+  const deploy = { update_config: { failure_action: "continue" } };
+  await world.attempt({ db: { ...fromImage, volumes: ["data:/a"], deploy } });
   await world.wait(30_000);
   expect(world.taskIds).toEqual([]);
   node.copyError = "";

@@ -78,7 +78,7 @@ function tendCanaries(
     failureAction !== "CONTINUE" &&
     failed.length / canaryKeys(hold).size > maxFailureRatio
   ) {
-    const write = rollsBack(failureAction, first) ? writeRolledBack : writePaused;
+    const write = rollsBack(store, failureAction, first.id) ? writeRolledBack : writePaused;
     store.update((transaction) => write(transaction, service, { taskId: first.id, now }));
     return undefined;
   }

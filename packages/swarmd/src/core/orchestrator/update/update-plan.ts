@@ -6,6 +6,8 @@ import type {
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
 import { hasSoleWriter } from "@swarmkit/spec/data-model";
+import { takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { hasStarted } from "@swarmkit/spec/local-data";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { Millis } from "../../lib/time.ts";
@@ -68,7 +70,27 @@ function hasFixedAddress({ spec }: Service): boolean {
 }
 
 /** A pause would leave the replica down, although its node has only refused to put data at risk. */
-export function rollsBack(action: UpdatePlan["failureAction"], failed: Task | undefined): boolean {
+export function rollsBack(
+  view: ReadView,
+  action: UpdatePlan["failureAction"],
+  taskId: string,
+): boolean {
+  const failed = view.get("task", taskId);
+  if (failed !== undefined && isFirstTakeover(view, failed)) return true;
   const refusals = [wireTexts.displacesFiles, wireTexts.movesDatabase, wireTexts.linkedWriter];
   return action === "ROLLBACK" || refusals.some((it) => it.parse(failed?.status.err ?? ""));
+}
+
+/** Once another replica has run on its named volume, a rollback would take that replica's later writes away. */
+function isFirstTakeover(view: ReadView, failed: Task): boolean {
+  const hasFailed = ({ status }: Task): boolean => !!wireTexts.takeoverFailed.parse(status.err);
+  if (!hasFailed(failed)) return false;
+  const { serviceId, spec } = failed;
+  const sources = (spec.container?.mounts ?? []).filter(takenOverBy).map(({ source }) => source);
+  const old = view.get("service", serviceId)?.previousSpec?.task.container?.mounts ?? [];
+  const added = sources.filter((it) => !old.some(({ source }) => source === it));
+  return !view
+    .find("task", { by: "service", serviceId })
+    .filter((it) => hasStarted(it) && it.status.state !== "STARTING" && !hasFailed(it))
+    .some((it) => it.spec.container?.mounts.some(({ source }) => added.includes(source)));
 }

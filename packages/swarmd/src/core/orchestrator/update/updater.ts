@@ -343,7 +343,7 @@ export class Updater {
         return;
       }
       // A failed rollback is paused rather than rolled back again.
-      if (!isRollback && rollsBack(failureAction, transaction.get("task", failure.taskId))) {
+      if (!isRollback && rollsBack(transaction, failureAction, failure.taskId)) {
         writeRolledBack(transaction, service, failure);
       } else {
         writePaused(transaction, service, failure);

@@ -4,10 +4,12 @@ import { dirname, join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { slotKey } from "@swarmkit/spec/local-data";
+import { wireTexts } from "@swarmkit/spec/text";
 import { messageOf } from "../../base/message-of.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { DataPlace, Disk } from "./disk.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
+import { VolumeError } from "./volume-error.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
 /** A marker's last user, until a task starts on the copy again. */
@@ -62,12 +64,29 @@ async function takeOver(
   const isUnmarked = state === "current" && generation === 0;
   if (isUnmarked) await volumes.markers.setAside(to, directory);
   if (state === "blank" || isUnmarked)
-    await copyFiles(volumes, { directory: await volumes.locate(from, signal) }, to, signal).catch(
+    await copyIfRoom(volumes, await volumes.locate(from, signal), to, signal).catch(
       (error: unknown) => {
-        throw new ExecutorError("rejected", `${what}: ${messageOf(error)}`, { cause: error });
+        const why = wireTexts.takeoverFailed.format(from, messageOf(error));
+        throw new ExecutorError("rejected", `volume ${to} ${why}`, { cause: error });
       },
     );
   await volumes.markers.change(from, signal, (it) => ({ ...it, usedBy: copiedPrefix + to }));
+}
+
+/** A copy that cannot fit would fill the disk under the node's other tasks before it fails. */
+async function copyIfRoom(
+  volumes: LocalVolumes,
+  directory: string,
+  to: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const bytes = await volumes.disk.measureUsage({ directory }, signal);
+  const { bavail, blocks, bsize } = await volumes.disk.statfs(await volumes.locate(to, signal));
+  if (blocks > 0 && bytes > bavail * bsize) {
+    const sizes = `${Math.ceil(bytes / 2 ** 20)} MiB, with ${Math.floor((bavail * bsize) / 2 ** 20)} MiB free`;
+    throw new VolumeError(507, `the disk has too little room for a copy (${sizes}); free some`);
+  }
+  await copyFiles(volumes, { directory }, to, signal);
 }
 
 export async function copyFiles(
