@@ -55,18 +55,56 @@ test("writers return together from an empty directory", async () => {
   }
 });
 
-test("a writer around a moved directory is a problem", async () => {
-  const { from, run, to, world } = await start(
-    "safe; file accept db /a=/srv/files/sub; file accept web /a=/srv/files; wait 4",
+test.each([
+  ["", "to"],
+  [":ro", "to"],
+  ["", "from"],
+  [":ro", "from"],
+])("a user%s around a restored directory waits, and joins it on %s", async (mode, side) => {
+  const { from, hostOf, run, world } = await start(
+    `safe; file accept db /a=/srv/files/sub; wait 4; backup db; file accept web /a=/srv/files${mode}; wait 4`,
   );
-  to.node.write("/srv/files", from.node.read("/srv/files"));
-  await run("service scale shop_web=0");
-  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
-  await run("service scale -d shop_web=1 --accept-risk share:shop_web:/a");
-  await world.wait(15_000);
-  expect((await run("status")).stdout).toContain("shop_web uses an old copy of /srv/files/sub");
-  expect((await run(`service move shop_web.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  await world.do(`power-off ${from.name}`);
+  await world.wait(60_000);
+  expect((await run("backup restore shop_db")).exitCode).toBe(0);
+  await world.do(`power-on ${from.name}`);
+  await world.wait(30_000);
+  expect(hostOf("shop_web")).toBeUndefined();
+  expect((await run("status")).stdout).toContain("swarmctl volume choose /srv/files --node NODE");
+  const { name } = side === "to" ? hostOf("shop_db") : from;
+  await run("service scale shop_db=0");
+  const chosen = await run(`volume choose /srv/files --node ${name}`);
+  expect(chosen.exitCode, chosen.stderr).toBe(0);
+  await run("service scale shop_db=1 --accept-risk share:shop_db:/a");
+  await world.wait(30_000);
+  expect([hostOf("shop_web")?.name, hostOf("shop_db")?.name]).toEqual([name, name]);
   expect((await run("status")).stdout).toContain("Problems    : none");
+});
+
+test.each([
+  ...mounts.map((it) => ["/srv/files", it]),
+  ["/srv/files/sub", "/srv/files:ro"],
+  ["/srv/files/sub", "/srv/files"],
+])("a choice takes a stopped writer of %s and a user of %s along", async (own, mount) => {
+  const { from, hostOf, run, to, world } = await start(
+    `safe; file accept db /a=${own}; wait 4; file accept web /a=${mount}; write; wait 4`,
+  );
+  const choose = `volume choose /srv/files --node ${to.name}`;
+  to.node.write("/srv/files", { ...from.node.read("/srv/files"), "sub/file": "copied" });
+  expect((await run(choose)).stderr).toContain("is still writing to it");
+  const writers = mount.endsWith(":ro") ? ["db"] : ["db", "web"];
+  for (const name of writers) await run(`service scale shop_${name}=0`);
+  await world.wait(15_000);
+  const chosen = await run(choose);
+  expect(chosen.exitCode, chosen.stderr).toBe(0);
+  for (const name of writers) {
+    const scaled = await run(`service scale shop_${name}=1 --accept-risk share:shop_${name}:/a`);
+    expect(scaled.exitCode, scaled.stderr).toBe(0);
+  }
+  await world.wait(15_000);
+  expect([hostOf("shop_web")?.name, hostOf("shop_db")?.name]).toEqual([to.name, to.name]);
+  expect((await run("status")).stdout).toContain("Problems    : none");
+  expect((await run("volume ls --old")).stdout).toMatch(new RegExp(`${own} +${from.name}`));
 });
 
 test("replicas that share a directory move together", async () => {
@@ -83,16 +121,35 @@ test.each([
   ["/srv/files/sub", "/srv/files:ro"],
   ["/srv/files/sub", "/srv/files"],
   ["/srv/files", "/srv/files /b=own"],
+  ["/srv/files", "/srv/files:ro /b=own"],
   ["/srv/files", "/srv/files mode=global method=none"],
 ])("neither a move nor a restore of %s leaves a user of %s behind", async (own, mount) => {
   const { from, run, to } = await start(
     `safe; file accept db /a=${own}; wait 4; backup db; file accept web /a=${mount}; wait 4`,
   );
   to.node.write("/srv/files", from.node.read("/srv/files"));
-  for (const line of ["service move shop_db.1 --no-copy", "backup restore shop_db --node"]) {
-    const { exitCode, stderr } = await run(`${line} ${to.name}`);
-    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("shop_web would stay behind")]);
-  }
+  const expectRefusals = async () => {
+    for (const line of ["service move shop_db.1 --no-copy", "backup restore shop_db --node"]) {
+      const { exitCode, stderr } = await run(`${line} ${to.name}`);
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining("web would stay behind")]);
+    }
+  };
+  await expectRefusals();
+  await run("service scale shop_web=0");
+  await expectRefusals();
+});
+
+test.each([
+  ["source=/srv,target=/a,readonly", "because it mounts /srv"],
+  ["source=/srv/files,target=/a --constraint node.hostname==FROM", "its constraints exclude"],
+])("a cron job with %s holds a move back between its runs", async (mount, reason) => {
+  const { from, run, to } = await start(writer);
+  const job = `--name job --cron @yearly --mount type=bind,${mount.replace("FROM", from.name)}`;
+  const created = await run(`service create -d ${job} store`);
+  expect(created.exitCode, created.stderr).toBe(0);
+  to.node.write("/srv/files", from.node.read("/srv/files"));
+  const { exitCode, stderr } = await run(`service move shop_db.1 ${to.name} --no-copy`);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining(reason)]);
 });
 
 // A directory with another writer inside it cannot be backed up.
@@ -109,17 +166,18 @@ test.each([":ro", ""])("a user%s with data of its own is moved as advised", asyn
   const { from, hostOf, run, to, world } = await start(
     `${writer}; file accept web /a=/srv/files${mode} /b=own; wait 4`,
   );
+  await run("service scale shop_web=0 shop_db=0");
+  await world.wait(15_000);
   to.node.write("/srv/files", from.node.read("/srv/files"));
-  await run("service scale shop_web=0");
-  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  const { stderr } = await run(`volume choose /srv/files --node ${to.name}`);
+  const [, advice] = /'swarmctl (service move [^']*)'/.exec(stderr) ?? expect.fail(stderr);
+  await run("service scale shop_db=1");
   await run("service scale -d shop_web=1 --accept-risk share:shop_web:/a");
   await world.wait(60_000);
-  expect(hostOf("shop_web")?.name).toBe(mode ? from.name : undefined);
-  const { stdout } = await run("status");
-  const [, advice] = /'swarmctl (service move [^']*)'/.exec(stdout) ?? expect.fail(stdout);
-  const moved = await run(advice.replace("NODE", to.name));
+  expect(hostOf("shop_web")).toBeUndefined();
+  const moved = await run(advice);
   expect(moved.exitCode, moved.stderr).toBe(0);
-  expect(hostOf("shop_web")?.name).toBe(to.name);
+  expect([hostOf("shop_web")?.name, hostOf("shop_db")?.name]).toEqual([to.name, to.name]);
   expect((await run("status")).stdout).toContain("Problems    : none");
 });
 

@@ -13,6 +13,7 @@ import type { SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
 import {
   type DirectoryRecord,
+  fitsOnOneNode,
   hostPathOf,
   isDataPath,
   isOnShare,
@@ -29,7 +30,7 @@ import {
 } from "./directory-locator.ts";
 import { placeLaterData } from "./later-data.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
-import { listPathPeers } from "./path-peers.ts";
+import { findMovedWriter, listPathPeers } from "./path-peers.ts";
 import {
   type Place,
   placeAnonymous,
@@ -211,7 +212,8 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
       const lastNode = isOnShare(directory) ? state.get("node", last?.nodeId ?? "") : undefined;
       const latest = directory && { ...directory, ...(lastNode && toHostName(lastNode)) };
       const isTied = isProtected && isWritable && placesWriter(latest);
-      const own = isTied && latest && placeDirectory(state, latest);
+      const deciding = isTied ? latest : isProtected && followWriter(state, user, mounted, latest);
+      const own = deciding && placeDirectory(state, deciding);
       const kept = isKept ? slot : isProtected ? placeTemplated(state, user, mounted) : undefined;
       const place = own || (kept ?? (tracked.includes(name) ? directories : undefined));
       // A path that the slot has not mounted for a while can be on another host than its others.
@@ -235,6 +237,18 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
   });
 }
 
+/** A reader's other data must not keep it on the copy that its writer has left. */
+function followWriter(
+  state: SwarmState,
+  { serviceId }: VolumeUser,
+  data: MountedData,
+  own: DirectoryRecord | undefined,
+): DirectoryRecord | undefined {
+  if (data.isWritable || own === undefined) return undefined;
+  const canJoin = fitsOnOneNode(state.get("service", serviceId)?.spec ?? {});
+  return canJoin ? findMovedWriter(state, data, own) : undefined;
+}
+
 /** A slot's record decides only for the service that has written it, but those of its directories pass to a successor. */
 function placeTemplated(state: SwarmState, user: VolumeUser, data: MountedData): Place | undefined {
   if (!data.isWritable || !isTemplated(data.name) || user.slot === 0) return undefined;
@@ -252,7 +266,9 @@ export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | un
   const bindings = bindingsOf(state, user).filter(({ kind }) => kind !== "anonymous");
   const later = placeLaterData(state, user);
   if (later !== undefined) return { ...later, hasData: true };
-  const contested = bindings.find((it) => it.isWritable && it.directory?.rivalHostnames?.length);
+  const contested = bindings.find(
+    (it) => it.role !== "scratch" && it.directory?.rivalHostnames?.length,
+  );
   if (contested?.directory) return { ...placeContested(state, contested.directory), hasData: true };
   const all = listDeciding(state, user, bindings);
   const deciding = all.filter(

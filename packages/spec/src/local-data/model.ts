@@ -61,7 +61,7 @@ export {
 export { describeMissingCopy, isGlobalData, listGlobalCopies } from "./global-volumes.ts";
 export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
-export { canFollow, describeLeftUser, listLeftUsers, type PathUser } from "./left-users.ts";
+export { listLeftUsers } from "./left-users.ts";
 export {
   isAnonymousSource,
   isLogPath,
@@ -82,6 +82,7 @@ export {
   surveyRecords,
   toSurveyKey,
 } from "./path-surveys.ts";
+export { adviseOnChoice, describeLeftUser, listPathUsers } from "./path-users.ts";
 export { describeDoubt, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
 export { selectRedisLines } from "./redis-files.ts";

@@ -1,17 +1,34 @@
 // Decides what the choice of a node's directory changes.
 
-import type { Node } from "@swarmkit/proto/types";
+import type { Finding, Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
-import { isWanted } from "../liveness.ts";
+import { isNodeLost } from "../fitness/judge-fitness.ts";
+import { isWanted, mayBeRunning } from "../liveness.ts";
+import { formatShellLine } from "../parse/shell-line.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
+import { bindingsOf } from "./bindings.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
   isOnShare,
+  isWithin,
+  toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, toPathPrefix } from "./directory-locator.ts";
+import { findNodeOf, isLeftOver, toPathPrefix } from "./directory-locator.ts";
+import { toWarning } from "./left-data.ts";
+import { listPathPeers } from "./path-peers.ts";
 import { listOpenPaths, type PathSurvey, toSurveyKey } from "./path-surveys.ts";
+import {
+  findObstacle,
+  listPathUsers,
+  listTies,
+  type Obstacle,
+  type PathUser,
+} from "./path-users.ts";
+import { protectsPlace } from "./protection.ts";
+import { listSeparateWriters } from "./separate-writers.ts";
+import { keyOfSlot } from "./slot-locator.ts";
 
 interface PathChoice {
   /** The slots that have had another directory at the path accept the present one. */
@@ -33,4 +50,117 @@ export function choosePath(state: SwarmState, path: string, node: Node): PathCho
     .filter(({ survey }) => survey.path === path)
     .map(({ survey }) => [toSurveyKey(survey), { ...survey, chosenId: node.id }] as const);
   return { directories: new Map(directories), surveys: new Map(surveys) };
+}
+
+export interface Relocation {
+  readonly directories: ReadonlyMap<string, DirectoryRecord>;
+  readonly findings: readonly Finding[];
+  readonly discardedNodeIds: readonly string[];
+}
+
+/** Returns the other hosts on which protected services write to the path, or to a part of it. */
+export function listWriterHosts(state: SwarmState, path: string, node: Node): readonly string[] {
+  const peers = listPathPeers(state, { isWritable: true, name: path }).filter(({ service }) =>
+    protectsPlace(state, service.spec),
+  );
+  if (!peers.some(({ mount }) => mount.name === path)) return [];
+  const isCurrent = (it: DirectoryRecord): boolean =>
+    peers.some(
+      ({ mount, service }) =>
+        mount.isWritable && mount.name === it.path && service.spec.annotations.name === it.service,
+    );
+  const written = listWithin(state, path).filter(([, it]) => it.isWritable && isCurrent(it));
+  const others = written.filter(([, it]) => findNodeOf(state, it)?.id !== node.id);
+  return [...new Set(others.map(([, { hostname }]) => hostname))];
+}
+
+/** Makes the node's directory the one copy for everything that has used the path, or a part of it, on the given hosts. */
+export function relocatePath(
+  state: SwarmState,
+  path: string,
+  hostnames: readonly string[],
+  node: Node,
+): Obstacle | Relocation {
+  if (hostnames.length > 1)
+    return {
+      why: "several replicas have a directory at that path",
+      remedy: "take one of them there with 'swarmctl service move SERVICE.SLOT NODE --no-copy'",
+    };
+  const host = toHostName(node);
+  const sources = hostnames.flatMap(
+    (hostname) => findNodeOf(state, { hostname, nodeId: "" }) ?? [],
+  );
+  const users = sources.flatMap((source) => listPathUsers(state, path, source));
+  const obstacle =
+    users.flatMap(
+      (it) => findObstacle(state, it, path, node) ?? findRival(state, it, node) ?? [],
+    )[0] ?? sources.flatMap((source) => findWriter(state, path, source) ?? [])[0];
+  if (obstacle !== undefined) return obstacle;
+  const moved = listWithin(state, path)
+    .filter(([key, it]) => hostnames.includes(it.hostname) && !key.endsWith(`.${it.nodeId}`))
+    .filter(([, it]) => !isLeftOver(state, it) || it.isWritable);
+  const move = (it: DirectoryRecord): DirectoryRecord => {
+    const left = new Set([...it.formerHostnames, ...(it.isWritable ? [it.hostname] : [])]);
+    left.delete(host.hostname);
+    return { ...it, ...unknownDirectory, ...host, formerHostnames: [...left], rivalHostnames: [] };
+  };
+  const findings = users.flatMap((it) =>
+    listTies(state, it, path, node).map(({ kind, name }) => {
+      const key = keyOfSlot(it.service, it.user.slot);
+      const remedy =
+        kind === "path"
+          ? `copy that too, and run '${formatShellLine(["swarmctl", "volume", "choose", name, "--node", host.hostname])}'`
+          : `once the replica exists, bring that along with '${formatShellLine(["swarmctl", "service", "move", key, host.hostname])}'`;
+      const what = `${key} cannot start on ${host.hostname} yet: it also needs ${name}, which is on another node`;
+      return toWarning("data-split", key, what, remedy);
+    }),
+  );
+  return {
+    directories: new Map(moved.map(([key, it]) => [key, move(it)])),
+    findings,
+    discardedNodeIds: sources.map(({ id }) => id),
+  };
+}
+
+function listWithin(state: SwarmState, path: string): readonly [string, DirectoryRecord][] {
+  return [...listRecords(state, directoryRecords)].filter(
+    ([, it]) => isWithin(it.path, path) && !isOnShare(it),
+  );
+}
+
+/** The node's directory must not be the separate data of another replica. */
+function findRival(
+  state: SwarmState,
+  { binding, user }: PathUser,
+  node: Node,
+): Obstacle | undefined {
+  if (binding.directory?.formerHostnames.includes(toHostName(node).hostname)) return undefined;
+  const writer = listSeparateWriters(state, user).find(
+    ({ nodeId, own }) => nodeId === node.id && own.name === binding.name && own.role !== "shared",
+  );
+  return (
+    writer && {
+      why: `${writer.key} has its own data in it on that node`,
+      remedy: "choose another node",
+    }
+  );
+}
+
+/** What a running program has yet to write cannot be in the user's copy. */
+function findWriter(state: SwarmState, path: string, source: Node): Obstacle | undefined {
+  if (isNodeLost(source)) return undefined;
+  const task = state
+    .find("task", { by: "node", nodeId: source.id })
+    .filter(mayBeRunning)
+    .find((it) =>
+      bindingsOf(state, it).some(
+        ({ isWritable, kind, name }) => kind === "path" && isWritable && isWithin(name, path),
+      ),
+    );
+  if (task === undefined) return undefined;
+  return {
+    why: `${task.serviceAnnotations.name} is still writing to it on ${toHostName(source).hostname}`,
+    remedy:
+      "scale that service to 0, and wait until it has stopped; then copy its last changes, and choose again",
+  };
 }

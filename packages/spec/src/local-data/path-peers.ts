@@ -5,7 +5,8 @@ import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
-import { isDataPath, isWithin } from "./directories.ts";
+import { type DirectoryRecord, isDataPath, isOnShare, isWithin } from "./directories.ts";
+import { listDirectories } from "./directory-locator.ts";
 import { findRole } from "./roles.ts";
 import { slotOfService } from "./volume-mounts.ts";
 
@@ -28,7 +29,7 @@ const listPathUsers = cacheByIdentity((services: readonly Service[]) =>
 /** Includes the replica's own service if that writes. Two readers do not depend on each other. */
 export function listPathPeers(
   state: SwarmState,
-  { isWritable, name }: MountedData,
+  { isWritable, name }: Pick<MountedData, "isWritable" | "name">,
 ): readonly PathPeer[] {
   return listPathUsers(state.find("service", { by: "all" })).filter(
     ({ mount, service }) =>
@@ -36,4 +37,26 @@ export function listPathPeers(
       (isWithin(name, mount.name) || isWithin(mount.name, name)) &&
       findRole(state, slotOfService(service, 1), mount) !== "scratch",
   );
+}
+
+/** Returns where the path's writers, and those inside or around it, have their directories. */
+export function listWritten(state: SwarmState, data: MountedData): readonly DirectoryRecord[] {
+  return listPathPeers(state, data).flatMap(({ mount, service }) =>
+    listDirectories(state, mount.name).filter(
+      (it) => it.isWritable && it.service === service.spec.annotations.name,
+    ),
+  );
+}
+
+/** Returns the record of the writer that has taken the files away from the host on which a reader has had them. */
+export function findMovedWriter(
+  state: SwarmState,
+  read: MountedData,
+  { hostname }: DirectoryRecord,
+): DirectoryRecord | undefined {
+  const written = listWritten(state, read);
+  if (written.some((it) => it.hostname === hostname)) return undefined;
+  return written
+    .filter((it) => isWithin(read.name, it.path) && !it.isDiverged && !isOnShare(it))
+    .find((it) => it.formerHostnames.includes(hostname));
 }

@@ -31,7 +31,7 @@ import {
   listDirectories,
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
-import { listPathPeers } from "./path-peers.ts";
+import { listPathPeers, listWritten } from "./path-peers.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -153,11 +153,7 @@ export function judgePaths(state: SwarmState, task: Task): readonly PathVerdict[
 /** Returns the hosts that a reader's writers have left. A survey can predate a restore, and then shows files only there. */
 function listLeftHosts(state: SwarmState, binding: Binding): readonly string[] {
   if (binding.isWritable) return [];
-  const written = listPathPeers(state, binding).flatMap(({ mount, service }) =>
-    listDirectories(state, mount.name).filter(
-      (it) => it.isWritable && it.service === service.spec.annotations.name,
-    ),
-  );
+  const written = listWritten(state, binding);
   return written
     .flatMap((it) => (isWithin(binding.name, it.path) ? it.formerHostnames : []))
     .filter((host) => !written.some(({ hostname }) => hostname === host));

@@ -16,10 +16,11 @@ import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-c
 import { toData } from "./data.ts";
 import { directoryRecords, toHostName } from "./directories.ts";
 import { findHolder, type Holder } from "./holders.ts";
-import { findLeftPath, findSplitData, findUnmovedData } from "./left-data.ts";
+import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
-import { choosePath } from "./path-choices.ts";
+import { choosePath, listWriterHosts, relocatePath } from "./path-choices.ts";
 import { surveyRecords } from "./path-surveys.ts";
+import { describeLeftUser, listFollowers } from "./path-users.ts";
 import {
   copyLeaseRecords,
   isMoveOver,
@@ -89,7 +90,8 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   const { serviceId, slot, nodeId: targetId, skipsCopy } = request;
   const task = state.find("task", { by: "slot", serviceId, slot }).find(isWanted);
   if (task === undefined || slot === 0) return denyUnknown("replica", slotKey(serviceId, slot));
-  if (state.get("node", targetId) === undefined) return denyUnknown("node", targetId);
+  const target = state.get("node", targetId);
+  if (target === undefined) return denyUnknown("node", targetId);
   const key = slotKey(task.serviceAnnotations.name, slot);
   const denial = checkReplaceable(key, findRecord(state, moveRecords, key));
   if (denial !== undefined) return denial;
@@ -99,6 +101,7 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
     group === undefined || findLeftPath(state, task, { targetId })
       ? []
       : [...findUnmovedData(state, task, group)];
+  if (skipsCopy) findings.push(...warnOfFollowers(state, task, target));
   if (holder !== undefined) {
     const held = denyHeld(holder, `volume ${holder.volume}`);
     if (holder.operation !== "backup") return held;
@@ -106,6 +109,19 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   }
   const move = { ...newMove, serviceId, slot, targetId, skipsCopy };
   return { ...accept(write(moveRecords, key, move)), findings };
+}
+
+function warnOfFollowers(
+  state: SwarmState,
+  { serviceId, slot }: wire.Task,
+  target: wire.Node,
+): readonly wire.Finding[] {
+  const service = state.get("service", serviceId);
+  if (!service || describeLeftUser(state, service, slot, target) !== undefined) return [];
+  return listFollowers(state, service, slot, target).map(({ other, path }) => {
+    const key = slotKey(other.service.spec.annotations.name, other.user.slot);
+    return toWarning("data-not-moved", key, `${key} uses ${path} too, and follows without a copy`);
+  });
 }
 
 function checkReplaceable(key: string, move: MoveRecord | undefined): Denial | undefined {
@@ -189,7 +205,9 @@ function chooseDirectory(
 ): Decision {
   const { directories, surveys } = choosePath(state, name, node);
   const rival = chooseRival(state, name, node);
-  if (rival === undefined && directories.size + surveys.size === 0) {
+  const isNew = rival === undefined && directories.size + surveys.size === 0;
+  const writerHosts = isNew ? listWriterHosts(state, name, node) : [];
+  if (isNew && writerHosts.length === 0) {
     const why = "no task has had that path on the node, or is waiting for a choice";
     const remedy =
       "check the path; to take a replica to files that you have copied, run 'swarmctl service move SERVICE.SLOT NODE --no-copy'";
@@ -206,14 +224,20 @@ function chooseDirectory(
     );
   }
   if (rival && "why" in rival) return deny("copy-unusable", name, rival.why, rival.remedy);
+  const moved = relocatePath(state, name, rival?.leftHostnames ?? writerHosts, node);
+  if ("why" in moved) return deny("copy-unusable", name, moved.why, moved.remedy);
+  const records = new Map([...moved.directories, ...(rival?.directories ?? directories)]);
   const writes = [
     ...[...(rival?.restores ?? [])].map(([key, it]) => write(restoreRecords, key, it)),
-    ...[...(rival?.directories ?? directories)].map(([key, it]) =>
-      write(directoryRecords, key, it),
-    ),
+    ...[...records].map(([key, it]) => write(directoryRecords, key, it)),
     ...[...surveys].map(([key, it]) => write(surveyRecords, key, it)),
   ];
-  return accept(...writes.slice(0, writesMax));
+  if (moved.directories.size > 0 && writes.length > writesMax) {
+    const why = `more than ${writesMax} replicas use it`;
+    return deny("copy-unusable", name, why, "choose its parts one at a time");
+  }
+  const { discardedNodeIds, findings } = moved;
+  return { ...accept(...writes.slice(0, writesMax)), discardedNodeIds, findings };
 }
 
 /** A choice leaves the copies of an existing service's other replicas alone. */

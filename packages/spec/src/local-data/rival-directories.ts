@@ -1,18 +1,19 @@
-// The swarm's backup may predate a move, so after a recovery, a directory that it does not know may be the current one.
+// Two hosts can each have a directory that may be the current one: the swarm's backup may predate a move, or a part of the
+// directory may have been restored on another host. The user then chooses.
 
 import type { Node } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "../backups/records.ts";
 import { parseCopyKey } from "../backups/restore-steps.ts";
-import { meetsConstraints } from "../constraint.ts";
 import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
+  isWithin,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, findStackHome, listDirectories, toPathPrefix } from "./directory-locator.ts";
-import { slotOfService } from "./volume-mounts.ts";
+import { findNodeOf, listDirectories, toPathPrefix } from "./directory-locator.ts";
+import { checkPlacement, type Obstacle } from "./path-users.ts";
 
 /** Makes old copies of the rivals, except those that a writer uses now. */
 export function withoutRivals(state: SwarmState, record: DirectoryRecord): DirectoryRecord {
@@ -24,17 +25,19 @@ export function withoutRivals(state: SwarmState, record: DirectoryRecord): Direc
 }
 
 export type RivalChoice =
-  | { readonly why: string; readonly remedy: string }
+  | Obstacle
   | {
       readonly directories: ReadonlyMap<string, DirectoryRecord>;
       /** These continue with the chosen directory. */
       readonly restores: ReadonlyMap<string, RestoreRecord>;
+      /** The hosts from which the directory's other users, and those of its parts, must follow. */
+      readonly leftHostnames: readonly string[];
     };
 
 /** Returns undefined unless a recovery or a replica waits for the choice. */
 export function chooseRival(state: SwarmState, path: string, node: Node): RivalChoice | undefined {
   const written = [...listRecords(state, directoryRecords, toPathPrefix(path))].filter(
-    ([, it]) => it.path === path && it.isWritable,
+    ([, it]) => it.path === path && (it.isWritable || it.rivalHostnames?.length),
   );
   const waiting = [...listRecords(state, restoreRecords)].filter(
     ([, { isIncomplete, phase, survivors }]) =>
@@ -60,7 +63,9 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
     };
   const users = written.filter(([, it]) => hosts.has(it.hostname));
   const moved = isKept ? [] : users.map(([, it]) => it);
-  const obstacle = moved.flatMap((it) => findObstacle(state, it, node) ?? [])[0];
+  const [obstacle] = moved
+    .flatMap(({ service: name }) => state.find("service", { by: "name", name }))
+    .flatMap((service) => checkPlacement(state, service, path, node) ?? []);
   if (obstacle !== undefined) return obstacle;
   const givenUp = contested
     .flatMap((it) => [...(it.rivalHostnames ?? []), ...(isKept ? [] : [it.hostname])])
@@ -83,28 +88,14 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
     error: "",
     survivors: it.survivors.filter(survives),
   });
+  const departed = listDirectories(state)
+    .filter((it) => it.isWritable && it.path !== path && isWithin(it.path, path))
+    .filter((it) => it.formerHostnames.includes(host.hostname) && givenUp.includes(it.hostname));
+  const left = isKept ? new Set(departed.map(({ hostname }) => hostname)) : hosts;
   return {
+    // A recovery places each service itself.
+    leftHostnames: waiting.length > 0 ? [] : [...left],
     directories: new Map(users.map(([key, it]) => [key, choose(it)])),
     restores: new Map(waiting.map(([key, it]) => [key, resume(it)])),
-  };
-}
-
-function findObstacle(
-  state: SwarmState,
-  { service: name }: DirectoryRecord,
-  node: Node,
-): RivalChoice | undefined {
-  const [service] = state.find("service", { by: "name", name });
-  if (service === undefined) return undefined;
-  if (!meetsConstraints(service.spec.task, node))
-    return {
-      why: `service ${name} uses it, and its constraints exclude that node`,
-      remedy: "change the service's constraints or the node's labels first",
-    };
-  const home = findStackHome(state, slotOfService(service, 1));
-  if (home === undefined || findNodeOf(state, home)?.id === node.id) return undefined;
-  return {
-    why: `service ${name} uses it, and its stack's home is on ${home.hostname}`,
-    remedy: `first run 'swarmctl stack deploy --home ${toHostName(node).hostname}:${home.directory} --detach'`,
   };
 }

@@ -131,7 +131,7 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
   if (volume.startsWith("/"))
     return {
       why,
-      remedy: `look at that path on those nodes, and run '${choose}' for the one with the right files, or with --force to start empty; mount files that every node has read-only`,
+      remedy: `look at that path on those nodes, and run '${choose}' for the one with the right files, after you have copied any that it lacks, or with --force to start empty; mount files that every node has read-only, and rename any outdated copy`,
     };
   const remedy = `if the host with the data is missing from the swarm, join it again; otherwise find the right copy with 'swarmctl volume ls --local', or import a backup, and run '${choose}'; with --force, it starts empty`;
   return { why, remedy };

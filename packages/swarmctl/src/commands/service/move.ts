@@ -127,7 +127,10 @@ async function findSlot(
   throw new CliError(number === undefined ? "failed" : "not-found", {
     what,
     why: number === undefined ? `the service has ${slots.length} tasks` : "there is no such task",
-    remedy: slots.length === 0 ? "scale the service up first" : `specify one of ${nameSome(keys)}`,
+    remedy:
+      slots.length === 0
+        ? "scale the service up first, or, if you have copied its directory, run 'swarmctl volume choose PATH --node NODE'"
+        : `specify one of ${nameSome(keys)}`,
   });
 }
 

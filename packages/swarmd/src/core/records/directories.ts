@@ -22,6 +22,7 @@ import {
   listDirectoryMounts,
   listOfStack,
   listPathPeers,
+  listPathUsers,
   type OldCopy,
   overlaps,
   type PathVerdict,
@@ -241,6 +242,27 @@ function moveOtherRecords(
   );
   for (const [key, it] of others.slice(0, changesPerTransactionMax / 2))
     changeRecord(tx, directoryRecords, key, { ...describeMove(it, host), ...host });
+  contestEnclosing(tx, last, host);
+}
+
+/** A directory around the moved one is now complete on neither host, so its users wait for a choice, or for the part's return. */
+function contestEnclosing(tx: WriteTransaction, last: DirectoryRecord, host: HostName): void {
+  const listUsers = (on: HostName): ReturnType<typeof listPathUsers> => {
+    const node = findNodeOf(tx, on);
+    const all = node ? listPathUsers(tx, last.path, node) : [];
+    // A stack's home moves as a whole.
+    return all.filter(({ user }) => user.slot > 0 && findStackHome(tx, user) === undefined);
+  };
+  const [left, met] = [listUsers(last), listUsers(host)];
+  for (const one of [...left, ...met].slice(0, changesPerTransactionMax / 4)) {
+    const { directory, name } = one.binding;
+    const known = directory?.rivalHostnames ?? [];
+    const isParted = left.includes(one) && !isWithin(name, last.path);
+    const others = known.filter((it) => it !== host.hostname && it !== last.hostname);
+    const rivalHostnames = isParted ? [...others, host.hostname] : others;
+    if (!isEqual(rivalHostnames, known))
+      changeRecord(tx, directoryRecords, toKey(tx, one.user, name), { rivalHostnames });
+  }
 }
 
 /** The records of removed services and replicas follow a project's path or protected data, so that every name leads to the copy last in use. */

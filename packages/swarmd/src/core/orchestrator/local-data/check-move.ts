@@ -9,6 +9,7 @@ import {
   restartCondition,
 } from "@swarmkit/spec";
 import {
+  adviseOnChoice,
   bindingsOf,
   describeLeftUser,
   findCopy,
@@ -21,6 +22,7 @@ import {
   usersOf,
   volumeOn,
 } from "@swarmkit/spec/data-model";
+import { isDataPath } from "@swarmkit/spec/directories";
 import { isNodeInvalid, judgeFitness } from "@swarmkit/spec/fitness";
 import {
   localVolumesOf,
@@ -191,7 +193,14 @@ function checkNodes(
       ? undefined
       : findLeftPath(view, slotOfService(service, slot), move);
     if (path === undefined) return undefined;
-    if (localVolumesOf(spec.task).length > 0)
+    const target = view.get("node", move.targetId);
+    const host = target ? hostOf(target) : "NODE";
+    const hasVolumes = localVolumesOf(spec.task).length > 0;
+    if (protectsPlace(view, spec) && isDataPath(path)) {
+      const then = hasVolumes ? ", and move it again for its volumes" : "";
+      return `bind mount ${path} cannot be copied; ${adviseOnChoice(path, host)}; then scale up${then}`;
+    }
+    if (hasVolumes)
       return `bind mount ${path} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;
     return `bind mount ${path} cannot be copied; have the program save its data and stop writing, and then copy it yourself and use --no-copy`;
   });

@@ -1,17 +1,11 @@
 // Sends a directory's other users after the writer that a move, a restore or a choice has brought to another host.
 
 import type { Task } from "@swarmkit/proto/types";
-import {
-  canFollow,
-  listDirectories,
-  listLeftUsers,
-  type PathUser,
-} from "@swarmkit/spec/data-model";
+import { listDirectories, listLeftUsers } from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
   hostPathOf,
-  isWithin,
   listParents,
 } from "@swarmkit/spec/directories";
 import { isHeld } from "@swarmkit/spec/local-data";
@@ -19,20 +13,15 @@ import type { Millis } from "../../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import { rejectOnOtherCopy } from "./enforce-copies.ts";
 
-/** A writer in the directory stops in any case, and waits. Any other user that cannot follow keeps running, and becomes a problem. */
+/** A user that cannot follow waits. */
 export function followDirectories(store: Batch, event: StoreEvent, now: Millis): void {
-  const isMeant = ({ binding, task }: PathUser): boolean =>
-    event.table !== "task" || (event.object.id === task.id && !binding.isWritable);
-  for (const record of listAffected(store, event)) {
-    const node = store.get("node", record.nodeId);
-    for (const user of listLeftUsers(store, record)) {
-      const task = store.get("task", user.task.id);
-      if (!node || !task || !isMeant(user) || isHeld(task)) continue;
-      const isInside = user.binding.isWritable && isWithin(user.binding.name, record.path);
-      if (isInside || canFollow(store, user, record.path, node))
-        rejectOnOtherCopy(store, task, record.path, now);
+  for (const record of listAffected(store, event))
+    for (const { binding, task: left } of listLeftUsers(store, record)) {
+      const task = store.get("task", left.id);
+      const isMeant =
+        event.table !== "task" || (event.object.id === left.id && !binding.isWritable);
+      if (task && isMeant && !isHeld(task)) rejectOnOtherCopy(store, task, record.path, now);
     }
-  }
 }
 
 function listAffected(view: ReadView, event: StoreEvent): readonly DirectoryRecord[] {
