@@ -18,7 +18,24 @@ test.each([
     "safe; file accept db /a=own:ro; ctl accept service move shop_db.1 h3 --no-copy; file accept web /a=own mode=global; wait 6; file accept web /a=none; wait 12; undo; crash db; wait 6",
     { started: 9 },
   ],
+  [
+    "readers join a global writer that its constraints keep on one node",
+    "safe; file accept db /a=own mode=global host=h2; wait 4; file script web /a=own:ro replicas=2",
+    { refused: 0, started: 3 },
+  ],
+  [
+    "a global service that its constraints keep away does not hide an old copy",
+    "safe; file accept db /a=spare mode=global host=h2; flags accept solo /a=spare host=h1; flags accept solo /a=own",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);
+});
+
+test("a risk does not say that a service on another node still mounts the files", async () => {
+  const steps =
+    "safe; file accept db /a=spare mode=global host=h2; flags accept solo /a=spare host=h1; flags script solo /a=own";
+  const { world } = await runSequence({ seed: 1, steps: steps.split("; ") });
+  expect(world.log.join("\n")).toContain("volume revert shop_spare --node h1");
 });

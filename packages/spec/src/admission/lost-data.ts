@@ -245,7 +245,10 @@ function offerOldCopy(
 ): string | undefined {
   if (!binding?.isWritable || !binding.node || binding.kind === "anonymous") return undefined;
   if (isTemplated(binding.name)) return undefined;
-  const [user] = proposal.findSpecs(listSources, storageOf(mount)).filter((it) => it !== spec);
+  const { directory, node } = binding;
+  const [user] = proposal
+    .findSpecs(listSources, storageOf(mount))
+    .filter((it) => it !== spec && (isOnShare(directory) || meetsConstraints(it.task, node)));
   if (user && !proposal.isOrphan(user) && !binding.isPerSlot)
     return `the files stay, and ${user.annotations.name} still mounts them`;
   if (!mountsOf(spec).some((it) => it.target === mount.target && it.source !== "" && isOnHost(it)))

@@ -124,7 +124,11 @@ function listUnmountings(state: SwarmState, name: string, nodeId: string): reado
 function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: string): boolean {
   if (!mountsData(mounting, data)) return false;
   const { user } = mounting;
-  if (user.slot === 0) return true;
+  const copy = copyOn(state, data, nodeId);
+  if (user.slot === 0) {
+    const node = state.get("node", nodeId);
+    return node === undefined || copy.site === sharedSite || meetsConstraints(user.spec, node);
+  }
   const { serviceId, slot } = user;
   const running = state.find("task", { by: "slot", serviceId, slot }).find(isWanted)?.nodeId;
   const dataNodeId = findDataNode(state, user)?.nodeId;
@@ -132,7 +136,6 @@ function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: strin
   const isExcluded = dataNode !== undefined && !meetsConstraints(user.spec, dataNode);
   const own = (isExcluded && running) || (dataNodeId ?? running);
   if (!own) return true;
-  const copy = copyOn(state, data, nodeId);
   if (!mounting.isWritable) return own === nodeId || copy.site === sharedSite;
   return overlaps(copyOn(state, mounting, own), copy);
 }

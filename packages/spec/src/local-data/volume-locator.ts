@@ -9,7 +9,7 @@ import { isGlobal } from "../service-mode.ts";
 import { cacheByIdentity, findRecord, groupByEach, type SwarmState } from "../swarm-state.ts";
 import { newestFirst } from "../text/time.ts";
 import { usersOf } from "./copy-users.ts";
-import { type CurrentCopy, followData } from "./current-copies.ts";
+import { type CurrentCopy, followData, isOnNode } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import { fitsOnOneNode } from "./directories.ts";
 import { takenOverBy } from "./kept-mounts.ts";
@@ -177,7 +177,10 @@ function findLastCopy(
 function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly CurrentCopy[] {
   const { state, user, mount, service, owner } = request;
   const sharers = sharersOf(state, mount.name);
-  if (sharers.some((one) => isGlobal(one.service.spec) && one.mount.isWritable)) return [];
+  const last = findRecord(state, slotRecords, keyOfSlot(owner, user.slot));
+  const globals = sharers.filter((one) => isGlobal(one.service.spec) && one.mount.isWritable);
+  if (globals.length > 0)
+    return hasEmptyCopy(request, last, all) ? [] : findSoleCopy(request, globals, all);
   let candidates = all.filter((current) => !isSeparate(request, current));
   const inherited = isPerNodeWriter(service.spec, mount) ? findInherited(request, candidates) : [];
   if (inherited.length > 0 || isPerNodeWriter(service.spec, mount, state)) return inherited;
@@ -190,7 +193,6 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   candidates = candidates.filter(
     (current) => !current.record.isPerNode || (!isOneOfMany && nodesOf(state, current).length > 0),
   );
-  const last = findRecord(state, slotRecords, keyOfSlot(owner, user.slot));
   if (hasEmptyCopy(request, last, candidates)) return [];
   const lastNodeId = mount.isWritable ? undefined : (last?.nodeId ?? findReaderNodeId(request));
   const preferences: readonly ((current: CurrentCopy) => boolean)[] = [
@@ -215,6 +217,20 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
     ({ record }) => record.isPerNode || (isReader && record.generation === 0),
   );
   return areEqual ? candidates.slice(0, 1) : candidates;
+}
+
+/** Global writers give each node separate data, unless their constraints leave them one node, on which the task can join them. */
+function findSoleCopy(
+  { owner, service, state, user }: Request,
+  writers: readonly Sharer[],
+  all: readonly CurrentCopy[],
+): readonly CurrentCopy[] {
+  if (!protectsPlace(state, owner.spec) || !fitsOnOneNode(service.spec)) return [];
+  const [node, other] = state
+    .find("node", { by: "all" })
+    .filter((it) => writers.some((one) => meetsConstraints(one.service.spec.task, it)));
+  if (node === undefined || other !== undefined || !meetsConstraints(user.spec, node)) return [];
+  return all.filter((it) => isOnNode(it, node.id));
 }
 
 /** A slot that writes nothing has no record, so only its tasks tell which copy it has read. */
