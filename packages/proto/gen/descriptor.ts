@@ -2116,7 +2116,8 @@ export const messages: Readonly<Record<string, string>> = {
 10 image_volumes ImageVolumes repeated
 11 last_mounts LastMounts repeated
 12 files string map
-14 exports string map`,
+14 exports string map
+15 mount_points string map`,
   ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
 1 changes MarkerChange repeated
 2 is_incomplete bool

@@ -4295,6 +4295,8 @@ export interface ReportCopiesRequest extends Message {
   readonly files: Readonly<Record<string, string>>;
   /** By host path, its place on a file server, as `//SERVER/PATH`. */
   readonly exports: Readonly<Record<string, string>>;
+  /** By host path of a directory, where its file system is mounted. */
+  readonly mountPoints: Readonly<Record<string, string>>;
 }
 
 /** The node must report again if there are changes, or if the response is incomplete. */
