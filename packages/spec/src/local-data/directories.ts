@@ -87,6 +87,8 @@ export interface DirectoryRecord extends HostName {
   readonly isFile: boolean;
   /** Where the last backup has found its disk mounted. Empty for the root file system. */
   readonly mountPoint?: string;
+  /** Where the node has found its disk or share mounted, until the directory has an identity. Empty for the root file system. */
+  readonly emptyMountPoint?: string;
   /** Tells the directory from another one at its path. Empty until the node has seen files in it, or a protected single file. */
   readonly identity: string;
   /** The other directory in which the node has last seen files at the path. Empty once the original is back. */
@@ -125,6 +127,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     isWritable: false,
     isFile: false,
     mountPoint: "",
+    emptyMountPoint: "",
     identity: "",
     foundIdentity: "",
     exportPath: "",
@@ -153,11 +156,17 @@ export function isOnShare(record: DirectoryRecord | undefined): boolean {
 /** Makes a record accept whichever directory its node reports next. */
 export const unknownDirectory = {
   mountPoint: "",
+  emptyMountPoint: "",
   identity: "",
   foundIdentity: "",
   isUnused: false,
   isDiverged: false,
 } as const;
+
+/** Whether a path has fallen back to the file system below its mount point. `found` is undefined if the node has not said. */
+export function isBelowMount(found: string | undefined, expected = ""): boolean {
+  return expected !== "" && found !== undefined && found !== expected && isWithin(expected, found);
+}
 
 /** Compares two identities from one host, which may have been renamed in between. */
 export function isSameDirectory(one: string, other: string): boolean {

@@ -91,6 +91,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm OLD --publish-add NEW')",
   ],
   [
+    /bind source path is not on its disk/,
+    "mount that disk or share on the task's node; to write to the directory below the mount point instead, run 'swarmctl volume choose PATH --node NODE --force'",
+  ],
+  [
     /bind source path is not the file/,
     "if it is a configuration file, mount it with :ro; otherwise mount its disk or move the original directory back, or accept the new file with 'swarmctl volume choose PATH --node NODE'",
   ],

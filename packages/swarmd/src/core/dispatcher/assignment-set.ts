@@ -6,6 +6,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { claimMounts } from "../local-data/mount-claims.ts";
 import { expandKnownPaths } from "../local-data/templated-paths.ts";
 import { isUnsupportedPod } from "../model/unsupported-pod.ts";
 import { guardDirectories } from "../records/directories.ts";
@@ -120,7 +121,8 @@ export class AssignmentSet {
       const sent = this.#sent.get(task.id);
       if (sent !== undefined && !isWorthSending(sent, task)) continue;
       this.#sent.set(task.id, task);
-      updated.push({ task: guardDirectories(view, expandKnownPaths(view, task)) });
+      const guarded = guardDirectories(view, expandKnownPaths(view, task));
+      updated.push({ task: claimMounts(view, guarded) });
       const isFirst = sent === undefined && !isTerminal(task.status.state);
       if (isFirst) needed.push(...this.#dependencies.take(task.id, referencesOf(task), view));
       this.drivers.forget(task.id);

@@ -75,7 +75,7 @@ export function reportCopies(
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
   if (
-    [directories, request.files, request.exports]
+    [directories, request.files, request.exports, request.mountPoints]
       .flatMap(Object.values)
       .some((it) => it.length > copyCharactersMax)
   )

@@ -6,6 +6,7 @@ import { protectsData, toPathPrefix } from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
+  isBelowMount,
   isOtherDirectory,
   localIdentityPrefix,
 } from "@swarmkit/spec/directories";
@@ -15,7 +16,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export type PathReport = Pick<
   ReportCopiesRequest,
-  "directories" | "empty" | "exports" | "files" | "localPaths"
+  "directories" | "empty" | "exports" | "files" | "localPaths" | "mountPoints"
 >;
 
 const groupByNode = cacheByIdentity((resources: readonly Resource[]) =>
@@ -29,7 +30,7 @@ export function recordReportedPaths(
   report: PathReport,
   countMax: number,
 ): boolean {
-  const { directories, empty, exports, localPaths } = report;
+  const { directories, empty, exports, localPaths, mountPoints } = report;
   const emptyPaths = new Set(empty);
   const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
     const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
@@ -37,7 +38,10 @@ export function recordReportedPaths(
     );
     return (resources ?? []).flatMap((resource) => {
       const old = directoryRecords.read(resource);
-      const found = directories[path] ?? identifyFile(tx, old, report);
+      // What lies below the mount point is not the slot's directory, even if it has files.
+      const isBare = isBelowMount(mountPoints[path], old.emptyMountPoint) && isProtected(tx, old);
+      const found = isBare ? "" : (directories[path] ?? identifyFile(tx, old, report));
+      const mountPoint = (!isBare && mountPoints[path]) || old.emptyMountPoint || "/";
       const isOther = isOtherDirectory(old, found || old.foundIdentity);
       const identity = isOther ? old.identity : found || old.identity;
       const isLocal = identity.startsWith(localIdentityPrefix);
@@ -49,6 +53,10 @@ export function recordReportedPaths(
         foundIdentity: (isOther && (found || old.foundIdentity)) || "",
         isUnused: emptyPaths.has(path) && identity === "" && mayLeave,
         exportPath: exportPath && isProtected(tx, old) ? exportPath : "",
+        emptyMountPoint:
+          identity === "" && old.isWritable && mountPoint !== "/" && isProtected(tx, old)
+            ? mountPoint
+            : "",
         localOn: localPaths[path] ? old.hostname : "",
       };
       if (isEqual({ ...old, ...reported }, old)) return [];

@@ -4,6 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isScratchPath } from "@swarmkit/spec/data-model";
 import {
   hostPathOf,
+  isBelowMount,
   isDataPath,
   isReplacement,
   localIdentityPrefix,
@@ -20,7 +21,7 @@ import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
-import { identifyDirectory, locateExport } from "./host-paths.ts";
+import { findMountPoint, identifyDirectory, locateExport } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
 import { MountedDirectories, type Sighting } from "./mounted-directories.ts";
 
@@ -46,6 +47,8 @@ export class DirectoryGuard {
   readonly #exports: Record<string, string> = {};
   /** By path, the identity of each single file. */
   readonly #files: Record<string, string> = {};
+  /** By path. A mount changes the identity, so the host's table of mounts is not read at every look. */
+  readonly #mountPoints = new Map<string, Pick<Sighting, "identity" | "mountPoint">>();
   readonly #mounted = new MountedDirectories();
   /** By path, what the task that is starting will mount. */
   readonly #starting = new Map<string, Sighting | undefined>();
@@ -67,14 +70,7 @@ export class DirectoryGuard {
     const claimed = readClaims(task, taskMarkers.strictDirectoryClaims);
     const strict = { ...this.#listUnclaimed(task), ...claimed };
     for (const [path, expected] of Object.entries({ ...readClaims(task), ...strict })) {
-      const probe = this.#probe(path, expected);
-      await waitAtMost(this.#options.clock, answerMsMax, probe);
-      if (this.#probes.get(path) === probe)
-        throw new ExecutorError(
-          "unavailable",
-          `cannot check ${path}: a file system is not responding`,
-        );
-      const { identity = expected, isEmpty, isFile } = (await probe) ?? {};
+      const { identity = expected, isEmpty, isFile } = (await this.#check(path, expected)) ?? {};
       // An earlier release has recorded only the type of some file systems.
       if (identity === expected || identity.endsWith(`:${expected}`)) continue;
       if (path in strict ? !isReplacement(identity, expected) : !isEmpty) continue;
@@ -83,6 +79,22 @@ export class DirectoryGuard {
         : `is ${isEmpty ? "empty, and is " : ""}not the directory that has had the files`;
       throw new ExecutorError("rejected", `bind source path ${what}: ${path}`);
     }
+    for (const [path, expected] of Object.entries(readClaims(task, taskMarkers.mountClaims))) {
+      const found = await this.#check(path, this.localPaths[path] ? localIdentityPrefix : "");
+      if (isBelowMount(found?.mountPoint, expected))
+        throw new ExecutorError(
+          "rejected",
+          `bind source path is not on its disk or share: ${path}`,
+        );
+    }
+  }
+
+  /** Throws an `ExecutorError` if the path does not answer in time. */
+  async #check(path: string, expected: string): Promise<Sighting | undefined> {
+    const probe = this.#probe(path, expected);
+    await waitAtMost(this.#options.clock, answerMsMax, probe);
+    if (this.#probes.get(path) !== probe) return await probe;
+    throw new ExecutorError("unavailable", `cannot check ${path}: a file system is not responding`);
   }
 
   /** Returns the replaced directories that the managers may not have known of when they assigned the task. */
@@ -168,7 +180,19 @@ export class DirectoryGuard {
     if (probes.length > 0) await waitAtMost(this.#options.clock, reportMsMax, Promise.all(probes));
     const directories = { ...this.identities };
     const empty = [...this.#empty];
-    return { directories, localPaths, empty, exports: this.#exports, files: this.#files };
+    const mountPoints = Object.fromEntries(
+      [...this.#mountPoints].flatMap(([path, { mountPoint }]) =>
+        mountPoint ? [[path, mountPoint]] : [],
+      ),
+    );
+    return {
+      directories,
+      localPaths,
+      empty,
+      exports: this.#exports,
+      files: this.#files,
+      mountPoints,
+    };
   }
 
   /** A path that cannot be read is left to the engine. */
@@ -206,13 +230,19 @@ export class DirectoryGuard {
     if (!info.isDirectory()) return undefined;
     const real = await disk.realpath(path);
     const isEmpty = !(await hasFiles(disk, path));
+    const known = this.#mountPoints.get(path);
+    const mountPoint =
+      (known?.identity === identity && known.mountPoint) || findMountPoint(disk, real) || "/";
     // The path may have come to name another directory during this look.
     if ((await identifyDirectory(disk, path)) !== identity) return await this.#inspect(path);
-    return { identity, isEmpty, real };
+    return { identity, isEmpty, real, mountPoint };
   }
 
   #note(path: string, found: Sighting | undefined): void {
     const { identity, isEmpty = false, isFile } = found ?? {};
+    if (found?.mountPoint !== this.#mountPoints.get(path)?.mountPoint) this.#options.changed();
+    if (found === undefined) this.#mountPoints.delete(path);
+    else this.#mountPoints.set(path, found);
     const ofFile = isFile ? identity : undefined;
     if (this.#files[path] !== ofFile) this.#options.changed();
     if (ofFile === undefined) delete this.#files[path];

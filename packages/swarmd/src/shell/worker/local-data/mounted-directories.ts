@@ -15,6 +15,8 @@ export interface Sighting {
   readonly isFile?: boolean;
   /** The real path of a directory. */
   readonly real?: string;
+  /** Where a directory's file system is mounted. */
+  readonly mountPoint?: string;
 }
 
 export interface MountedDirectory {
