@@ -100,6 +100,7 @@ async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const response = await swarm.call("CreateService", { spec });
   findStackCommand(call)?.writes.push({ after: spec });
   const all = warnings.concat(readFindings(response).map(formatFinding));
+  findStackCommand(call)?.unprinted.push(...all);
   const entries = { ID: response.service?.id ?? "", Warnings: all.length === 0 ? null : all };
   return answerJson({ entries }, 201);
 }
@@ -128,6 +129,7 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const all = warnings.concat(
     readFindings(response).map(formatFinding),
     rollback === "NONE" ? [...kept.warnings, ...(await warnOfHeldCount(swarm, found, spec))] : [],
+    findStackCommand(call)?.unprinted.splice(0) ?? [],
   );
   return answerJson({ entries: { Warnings: all.length === 0 ? null : all } });
 }

@@ -88,6 +88,18 @@ test.each([true, false])("only a new writer keeps a service away (new: %s)", asy
   expect(find("shop_web") === undefined).toBe(isNew);
 });
 
+test("the next update repeats a new service's warning, which the CLI has not printed", async () => {
+  const { send } = await prune("admin");
+  const Mounts = [{ Type: "volume", Source: "shop_new", Target: "/data" }];
+  const spec = { Name: "shop_app", TaskTemplate: { ContainerSpec: { Image: "app", Mounts } } };
+  const [warning] = JSON.parse(await send("POST", "/services/create", spec)).Warnings;
+  for (const isFirst of [true, false]) {
+    const { Spec, Version } = JSON.parse(await send("GET", "/services/worker"));
+    const answer = await send("POST", `/services/worker/update?version=${Version.Index}`, Spec);
+    expect(JSON.parse(answer).Warnings?.includes(warning) === true).toBe(isFirst);
+  }
+});
+
 test.each([
   [{ phase: "loading" }, {}, "its restore had not finished"],
   [{ phase: "failed", isIncomplete: true }, {}, "its restore had not finished"],

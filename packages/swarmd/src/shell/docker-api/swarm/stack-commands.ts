@@ -28,6 +28,8 @@ interface StackCommand {
   /** The existing secrets and configs that the stack's files define, as opposed to external ones. */
   readonly definedIds: Set<string>;
   readonly writes: ServiceWrite[];
+  /** The warnings about new services. The command ignores those, but prints the warnings of an update. */
+  readonly unprinted: string[];
 }
 
 const commands = new WeakMap<Socket, StackCommand>();
@@ -36,7 +38,7 @@ const removals = new WeakMap<Socket, readonly Restorable[]>();
 
 export function noteNetworkList({ request }: ApiCall, filters: Filters): void {
   if (isDockerCli(request.headers["user-agent"]) && readLabels(filters)[stackLabel])
-    commands.set(request.socket, { definedIds: new Set(), writes: [] });
+    commands.set(request.socket, { definedIds: new Set(), writes: [], unprinted: [] });
 }
 
 export function findStackCommand({ request }: ApiCall): StackCommand | undefined {
