@@ -102,3 +102,46 @@ test("a single update is judged by the stored config", async () => {
   const { exitCode, stderr } = await world.run({ line: "service rollback shop_db" });
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("changes 'appendonly' with")]);
 });
+
+test.each([
+  ["data:/a", "/a/sub/rows", "configs", {}, 1],
+  ["data:/a", "/a/sub/rows", "secrets", {}, 1],
+  ["data:/a", "/a/sub/rows", "configs", { deploy: { mode: "global" } }, 1],
+  ["/a", "/a/sub/rows", "configs", {}, 1],
+  ["/srv/db:/a", "/a/sub/rows", "configs", {}, 1],
+  ["data:/a", "/a/sub/app.conf", "configs", {}, 0],
+  ["/srv/db:/a", "/a/sub/app.conf", "configs", {}, 0],
+  ["data:/a", "/sub/rows", "configs", {}, 0],
+])("with %s, a file at %s in %s, and %j, exits with %i", async (mount, path, kind, more, code) => {
+  const { deploy, world } = await start();
+  const db = { image: "box", volumes: [mount], ...more };
+  await deploy(db);
+  world.write("sub/rows");
+  await world.wait(4000);
+  const { exitCode, output } = await deploy(db, { [path]: "one" }, "", kind);
+  expect([exitCode, output.includes("hides")], output).toEqual([code, code === 1]);
+  const accepted = await deploy(db, { [path]: "one" }, "--accept-risk drop:shop_db:/a", kind);
+  expect(accepted.exitCode).toBe(0);
+  expect((await deploy(db, { [path]: "two" }, "", kind)).exitCode).toBe(0);
+});
+
+test("a config may return to its mount point", async () => {
+  const { deploy, world } = await start();
+  const db = { image: "box", volumes: ["data:/a"] };
+  await deploy(db, { "/a/app.conf": "one" });
+  world.write("app.conf");
+  for (const user of ["1", "2"]) await deploy({ ...db, user });
+  expect((await deploy(db, { "/a/app.conf": "one" })).exitCode).toBe(0);
+});
+
+test("a new config is only a warning while the data's node is down", async () => {
+  const { deploy, world } = await start();
+  const db = { image: "box", volumes: ["data:/a"] };
+  await deploy(db);
+  world.write("rows");
+  await world.wait(15_000);
+  await world.do(`power-off ${world.list()[0]?.host}`);
+  await world.wait(60_000);
+  const { exitCode, output } = await deploy(db, { "/a/app.conf": "one" }, "--detach");
+  expect([exitCode, output]).toEqual([0, expect.stringContaining("hides any file")]);
+});

@@ -9,6 +9,7 @@ import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findMissingFiles } from "./distant-data.ts";
+import { findHiddenFiles } from "./hidden-files.ts";
 import { findLostData } from "./lost-data.ts";
 import { findPartedServices } from "./parted-services.ts";
 import { listPredecessors } from "./predecessors.ts";
@@ -31,7 +32,8 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     // A staged version's hook may have written data too.
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
-    if (isProtected) lost.push(...findUnproven(change, proposal));
+    if (isProtected)
+      lost.push(...findUnproven(change, proposal), ...findHiddenFiles(change, proposal));
     const added = findAddedWriters(running ?? change, proposal);
     const distant = [findMissingFiles, findPartedServices].flatMap((it) => it(change, proposal));
     return [...lost, ...distant, ...added]

@@ -20,6 +20,7 @@ import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { listPossibleAliases } from "./export-aliases.ts";
+import { listCoveredPaths } from "./hidden-files.ts";
 import {
   countReplicas,
   describeSource,
@@ -45,11 +46,12 @@ const questionsMax = 5000;
 const witnessesMax = 10;
 
 export interface NewPath {
+  /** A host path, or a volume's name followed by a path in it. */
   readonly path: string;
   readonly nodes: readonly Node[];
 }
 
-/** Returns the paths that services with data gain, or that may have several writers. The leader asks the nodes about them before it judges the change. */
+/** Returns the paths that services with data gain or cover, or that may have several writers. The leader asks the nodes about them before it judges the change. */
 export function listNewPaths(
   state: SwarmState,
   changes: readonly AdmittedChange[],
@@ -73,6 +75,12 @@ export function listNewPaths(
       byPath.set(path, nodes);
       count += nodes.size - asked.size;
     }
+  const covered = [...proposal.services.values()].flatMap((it) => listCoveredPaths(it, proposal));
+  for (const { nodes, path } of covered) {
+    if (count >= questionsMax) break;
+    byPath.set(path, new Set([...(byPath.get(path) ?? []), ...nodes]));
+    count += nodes.length;
+  }
   return Array.from(byPath, ([path, nodes]) => ({ path, nodes: [...nodes] }));
 }
 

@@ -71,6 +71,8 @@ export interface PathAnswer {
   readonly path: string;
   readonly nodeId: string;
   readonly files: "empty" | "local" | "shared" | "unknown";
+  /** Unlike `files`, also tells a share with files from one without. */
+  readonly hasFiles?: boolean | undefined;
   readonly identity?: string | undefined;
   readonly exportPath?: string | undefined;
 }

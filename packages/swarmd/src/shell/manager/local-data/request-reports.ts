@@ -38,13 +38,15 @@ export async function inspectPaths(
   const { signal } = new AbortController();
   const surveys = paths.map(async ({ nodes: all, path }): Promise<readonly PathAnswer[]> => {
     const nodes = all.filter(canAnswer);
-    const answers = await inspectOnNodes(link, { name: path, nodes, answerMsMax }, signal);
+    const [, name = path, subpath] = /^([^/]+)\/(.*)$/s.exec(path) ?? [];
+    const answers = await inspectOnNodes(link, { name, subpath, nodes, answerMsMax }, signal);
     if (answers.size === 0 && all.some((it) => hasFeature(it, "host-paths")))
       return [{ path, nodeId: "", files: "unknown" }];
     return [...answers].map(([nodeId, it]) => ({
       path,
       nodeId,
       files: classify(it),
+      hasFiles: it.hasFiles,
       identity: it.identity,
       exportPath: it.exportPath,
     }));

@@ -35,6 +35,8 @@ export function createSurveyRunner(options: SurveyOptions): JobRunner<SurveyJob,
 interface Question {
   /** A volume's name, or a path of the host. */
   readonly name: string;
+  /** The part of a volume that counts. */
+  readonly subpath?: string | undefined;
   readonly nodes: readonly Node[];
   readonly answerMsMax: Millis;
 }
@@ -42,7 +44,7 @@ interface Question {
 /** A node that fails or is slow gives no answer. */
 export async function inspectOnNodes(
   { callNode, clock }: Pick<SurveyOptions, "callNode" | "clock">,
-  { answerMsMax, name, nodes }: Question,
+  { answerMsMax, name, nodes, subpath }: Question,
   cancel: AbortSignal,
 ): Promise<SurveyAnswers> {
   const over = new AbortController();
@@ -50,7 +52,8 @@ export async function inspectOnNodes(
   const answers = new Map<string, VolumeInspection>();
   const calls = nodes.map(async (node) => {
     const volumes = new NodeVolumes(callNode, { nodeId: node.id, hostname: hostOf(node) });
-    answers.set(node.id, await volumes.ask({ volume: name, operation: "inspect" }, signal));
+    const call = { volume: name, operation: "inspect", query: { subpath } } as const;
+    answers.set(node.id, await volumes.ask(call, signal));
   });
   await waitAtMost(clock, answerMsMax, Promise.allSettled(calls));
   over.abort();
