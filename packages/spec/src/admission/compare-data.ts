@@ -16,6 +16,7 @@ import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import { type DataChange, nameRisk, type RiskKind } from "./risks.ts";
 import { replacesTasks } from "./task-rules.ts";
+import { findVolumeBinds } from "./volume-binds.ts";
 
 const compare = cacheByIdentity((proposal: Proposal) =>
   cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
@@ -35,7 +36,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     if (isProtected)
       lost.push(...findUnproven(change, proposal), ...findHiddenFiles(change, proposal));
     const added = findAddedWriters(running ?? change, proposal);
-    const distant = [findMissingFiles, findPartedServices].flatMap((it) => it(change, proposal));
+    const distant = [findMissingFiles, findPartedServices, findVolumeBinds].flatMap((it) =>
+      it(change, proposal),
+    );
     return [...lost, ...distant, ...added]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
