@@ -145,3 +145,18 @@ test("a new config is only a warning while the data's node is down", async () =>
   const { exitCode, output } = await deploy(db, { "/a/app.conf": "one" }, "--detach");
   expect([exitCode, output]).toEqual([0, expect.stringContaining("hides any file")]);
 });
+
+test.each([
+  ["postgres:17", "-D", {}, 1],
+  ["box", "postgres -D", {}, 1],
+  ["box", "/usr/bin/pg_ctl start -D", {}, 1],
+  ["box", "-D", { POSTGRES_DB: "shop" }, 1],
+  ["box", "-D", {}, 0],
+  ["box", "curl -D", { POSTGRES_DB: "shop" }, 0],
+])("another path for %s with '%s' and %j exits with %i", async (image, flag, environment, code) => {
+  const { deploy } = await start();
+  const db = { image, environment, volumes: ["data:/a"] };
+  await deploy({ ...db, command: `${flag} /a/one` });
+  const { exitCode, output } = await deploy({ ...db, command: `${flag} /a/two` });
+  expect([exitCode, output.includes("drop:shop_db:/a")], output).toEqual([code, code === 1]);
+});

@@ -9,6 +9,7 @@ import { noRedisFiles, type RedisFiles } from "./redis-files.ts";
 /** Matches the settings of PostgreSQL, MariaDB and MySQL. */
 export const dataSetting: RegExp =
   /(?:^|\s)(?:PGDATA=|-D\s*|data_directory=|--datadir[=\s])["']?(\/[^\s"']*)/g;
+const namedSetting = /\s(?:PGDATA=|data_directory=|--datadir[=\s])["']?(\/[^\s"']*)/g;
 const redisSetting = /\s--dir\s["']?(\/[^\s"']*)/g;
 
 const redisFileSetting =
@@ -27,7 +28,8 @@ export function findStatedDirectory(
   const read = (pattern: RegExp): string | undefined =>
     [...joinSettings(task).matchAll(pattern)].at(-1)?.[1];
   const ofRedis = [task, other].some(isRedis) && (read(redisSetting) ?? settings.get("dir") ?? dir);
-  const path = read(dataSetting) ?? (ofRedis || "");
+  const path =
+    read([task, other].some(mayBePostgres) ? dataSetting : namedSetting) ?? (ofRedis || "");
   return path && normalizeTarget(path);
 }
 
@@ -57,6 +59,24 @@ export function listDefaultDirectories(hints: readonly string[]): readonly strin
     (path) => /^\/var\/lib\/postgresql\/(\d+)(\/|$)/.exec(path)?.[1] ?? [],
   );
   return ["/var/lib/mysql", "/var/lib/postgresql/data", `/var/lib/postgresql/${version}/docker`];
+}
+
+/** Other programs have a `-D` of their own. A command that begins with an option, or a script, goes to the image's server. */
+function mayBePostgres(task: TaskSpec): boolean {
+  const {
+    args = [],
+    command = [],
+    env = [],
+    image = "",
+    mounts = [],
+  } = listMembers(task)[0].spec.container ?? {};
+  const line = [...command, ...args].join(" ");
+  if (/(^|[\s/;&"'])(postgres|postmaster|pg_\w+|initdb)\s/.test(line)) return true;
+  if (/postg|pgvector|timescale/.test(image)) return true;
+  const hasTraits =
+    env.some((it) => it.startsWith("POSTGRES_")) ||
+    mounts.some(({ target }) => /postgres|pgdata|pgsql/.test(target));
+  return hasTraits && /^(-|\S+\.sh\s)/.test(line);
 }
 
 export function isRedis(task: TaskSpec): boolean {
