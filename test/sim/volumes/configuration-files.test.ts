@@ -160,3 +160,25 @@ test.each([
   const { exitCode, output } = await deploy({ ...db, command: `${flag} /a/two` });
   expect([exitCode, output.includes("drop:shop_db:/a")], output).toEqual([code, code === 1]);
 });
+
+test.each([
+  ["/etc/app.conf", "config", 0],
+  ["/etc/app.conf", ":ro", 0],
+  ["/etc/app.conf", "", 1],
+  ["/etc/acme.json", "config", 1],
+  ["/data/users.yml", ":ro", 1],
+])("a writable file at %s, replaced by %j, exits with %i", async (target, next, code) => {
+  for (const lines of [[], ["stack rm shop"]]) {
+    const { deploy, world } = await start();
+    for (const { node } of world.hosts) node.write("/s/new", { "": "two" });
+    world.hosts[0].node.write("/s/old", { "": "one" });
+    await deploy({ image: "box", volumes: [`/s/old:${target}`] });
+    await world.wait(15_000);
+    await world.ctl(...lines);
+    const { exitCode, output } = await (next === "config"
+      ? deploy({ image: "box" }, { [target]: "two" })
+      : deploy({ image: "box", volumes: [`/s/new:${target}${next}`] }));
+    expect([exitCode, output.includes("drop:shop_db")], output).toEqual([code, code === 1]);
+    expect(output.includes("with :ro")).toBe(next === "");
+  }
+});

@@ -27,6 +27,7 @@ import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
+import { judgeConfiguration } from "./configuration-files.ts";
 import { findDistantData, stopsOnPausedNode } from "./distant-data.ts";
 import { findEmptyStarts } from "./empty-starts.ts";
 import {
@@ -97,8 +98,12 @@ function compareWith(
   const losses = (mayLose ? owned : []).flatMap((it) => {
     const loss = findLoss(service, it, change, proposal);
     if (loss === undefined) return [];
-    if (isGone) return { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) };
-    return it.isEmpty ? judgeEmpty(loss, change.name) : loss;
+    const judged = isGone
+      ? { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) }
+      : it.isEmpty
+        ? judgeEmpty(loss, change.name)
+        : loss;
+    return judgeConfiguration(judged, it, after);
   });
   const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
