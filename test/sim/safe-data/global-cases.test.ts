@@ -28,6 +28,11 @@ test.each([
     "safe; file accept db /a=spare mode=global host=h2; flags accept solo /a=spare host=h1; flags accept solo /a=own",
     { reverted: 1 },
   ],
+  [
+    "a reader needs consent to run apart from a global writer's only node",
+    "safe; file accept db /a=own mode=global host=h1; wait 4; file script web /a=own:ro host=h3",
+    { refused: 1, started: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);
