@@ -33,6 +33,11 @@ test.each([
     "safe; file accept db /a=own mode=global host=h1; wait 4; file script web /a=own:ro host=h3",
     { refused: 1, started: 1 },
   ],
+  [
+    "a global writer needs consent to spread to another writer's node",
+    "file accept db /a=/srv/files mode=global host=h3; file accept web /a=/srv/files; safe; file accept db host=any; wait 12",
+    { accepted: 2 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);
