@@ -311,7 +311,12 @@ export function findUnreleased(
 }
 
 /** Whether a global service gains a node on which the other one has a task. */
-function spreadsTo(old: ServiceSpec, spec: ServiceSpec, other: ServiceSpec, proposal: Proposal): boolean {
+function spreadsTo(
+  old: ServiceSpec,
+  spec: ServiceSpec,
+  other: ServiceSpec,
+  proposal: Proposal,
+): boolean {
   if (!spec.global) return false;
   const { state } = proposal;
   const [stored] = state.find("service", { by: "name", name: other.annotations.name });

@@ -71,7 +71,8 @@ function findLack(
   const { name } = after.annotations;
   // To replicas, a global writer that its constraints keep on one node is like another replica.
   const isSpread = (it: ServiceSpec): boolean =>
-    it.global !== undefined && (after.global !== undefined || proposal.eligibleNodes(it).size !== 1);
+    it.global !== undefined &&
+    (after.global !== undefined || proposal.eligibleNodes(it).size !== 1);
   if (writers.length === 0 || writers.some(isSpread)) return undefined;
   // An agent on each node is meant to read that node's logs, or the data of the replicas there.
   const isPerNode = isLogPath(hostPathOf(mount)) || !writers.every(fitsOnOneNode);
