@@ -67,6 +67,20 @@ test.each([
   expect((await apply(next, "--accept-risk drop:shop_db:/data")).exitCode).toBe(0);
 });
 
+test.each([
+  ["appendonly yes\ndir /data/db\nport 1", 0],
+  ["dir /data/db", 1],
+  ["appendonly yes", 1],
+])("a removed Redis that returns with %j exits with %i", async (next, code) => {
+  const { deploy, world } = await start();
+  await deploy(redis(), { [conf]: "appendonly yes\ndir /data/db" });
+  world.write("rows", "/data");
+  await world.wait(4000);
+  await world.ctl("stack rm shop");
+  const { exitCode, output } = await deploy(redis(), { [conf]: next });
+  expect([exitCode, output.includes("drop:shop_db:/data")], output).toEqual([code, code === 1]);
+});
+
 test.each(["configs", "secrets"])("Redis's included %s count", async (kind) => {
   const { deploy } = await start();
   const apply = (text: string, other: string) =>

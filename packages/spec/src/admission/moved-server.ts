@@ -8,6 +8,7 @@ import {
   readRedisFiles,
   redisDirectory,
 } from "../local-data/redis-files.ts";
+import { filesReadMark } from "../local-data/removed-services.ts";
 import {
   findStatedDirectory,
   isRedis,
@@ -59,13 +60,14 @@ export function compareServers(
   return { from: old ? [old] : defaults, to: next ? [next] : defaults, moved, ignored };
 }
 
-/** Returns nothing if settings may have moved to or from a file that cannot be read. A removed service's record has no files. */
+/** Returns nothing if settings may have moved to or from a file that cannot be read. */
 function readComparableFiles(
   before: Service,
   after: ServiceSpec,
   proposal: Proposal,
 ): readonly RedisFiles[] {
-  if (before.meta.version.index === 0) return [];
+  const isRecord = before.meta.version.index === 0;
+  if (isRecord && !before.spec.task.container?.env.includes(filesReadMark)) return [];
   const files = [before.spec, after].map(({ task }) => {
     const { container } = listMembers(task)[0].spec;
     return container ? readRedisFiles(container, (it) => proposal.readFile(it)) : noRedisFiles;

@@ -1,8 +1,9 @@
 // The records of a removed service's data keep the parts of its spec that concern data, so that its return can be compared
 // as an update is.
 
-import type { LastMounts, Mount, Service } from "@swarmkit/proto/types";
+import type { LastMounts, Mount, Service, TaskSpec } from "@swarmkit/proto/types";
 import { currentKey, recoveryRecords } from "../backups/records.ts";
+import { listMembers } from "../pods/members.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
@@ -13,6 +14,7 @@ import { findRecord, findResources, type SwarmState } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
 import { hostPathOf } from "./directories.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
+import { type RedisFiles, readRedisFiles } from "./redis-files.ts";
 import { findStatedDirectory, isRedis, listRedisFileFlags } from "./server-directory.ts";
 
 const keptLabels: readonly string[] = [
@@ -22,18 +24,22 @@ const keptLabels: readonly string[] = [
   ),
 ];
 
-export function formatRemovedService({ id, meta, spec }: Service): string {
+/** Says that the record's settings include those of the server's configs. */
+export const filesReadMark = "CONFIGS=read";
+
+export function formatRemovedService(state: SwarmState, { id, meta, spec }: Service): string {
   const { annotations, global, replicated, task } = spec;
   const sources = task.container?.mounts.map((it) => hostPathOf(it) || it.source) ?? [];
   const templates = sources.filter((it) => it.includes(".Service.Labels"));
   const labels = Object.entries(annotations.labels).filter(
     ([key]) => keptLabels.includes(key) || templates.some((it) => it.includes(key)),
   );
+  const files = readConfigs(state, task);
   const container = {
     image: task.container?.image,
     // One spelling stands for every server's setting.
-    env: [`PGDATA=${findStatedDirectory(task)}`],
-    args: isRedis(task) ? listRedisFileFlags(task) : undefined,
+    env: [`PGDATA=${findStatedDirectory(task, task, files)}`, ...(files ? [filesReadMark] : [])],
+    args: isRedis(task) ? listRedisFileFlags(task, files) : undefined,
     mounts: task.container?.mounts.map(withoutSecrets),
   };
   const { constraints, maxReplicas } = task.placement ?? {};
@@ -47,6 +53,16 @@ export function formatRemovedService({ id, meta, spec }: Service): string {
       replicated,
     },
   });
+}
+
+/** Returns undefined unless configs have all of the settings, because a record must not quote a secret. */
+function readConfigs(state: SwarmState, task: TaskSpec): RedisFiles | undefined {
+  const { container } = listMembers(task)[0].spec;
+  if (container === undefined || !isRedis(task)) return undefined;
+  const files = readRedisFiles(container, ({ id, kind }) =>
+    kind === "config" ? state.get(kind, id)?.spec.data : undefined,
+  );
+  return files.unread.length === 0 ? files : undefined;
 }
 
 /** Formats a service of an earlier swarm, of which a node knows only the adopted volumes and their targets. */

@@ -148,7 +148,7 @@ function compareMounts(
     service,
     stack: stackOf(before) ?? "",
     program: programOf(before.spec.task) ?? "",
-    removed: after === undefined ? formatRemovedService(before) : "",
+    removed: after === undefined ? formatRemovedService(store, before) : "",
   };
   const noted = new Set<string>();
   // Data that several slots have had is noted for the first, since the idle ones come last.
