@@ -38,6 +38,11 @@ test.each([
     "file accept db /a=/srv/files mode=global host=h3; file accept web /a=/srv/files; safe; file accept db host=any; wait 12",
     { accepted: 2 },
   ],
+  ...["any", "h1"].map((host): [string, string, object] => [
+    `a move without a copy leaves a global writer on ${host} its data`,
+    `safe; file accept db /a=own mode=global host=${host}; file accept web /a=own host=h1; file accept web host=any; ctl accept service move shop_web.1 h3 --no-copy; wait 6; crash db; crash web; wait 6`,
+    { reverted: 0 },
+  ]),
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

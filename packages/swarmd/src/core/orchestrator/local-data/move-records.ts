@@ -1,5 +1,6 @@
 // Records in the index what a move has done to the volumes, without waiting for the nodes to report it.
 
+import { meetsConstraints } from "@swarmkit/spec";
 import {
   currentOn,
   findCopy,
@@ -22,7 +23,7 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { placeOn } from "@swarmkit/spec/local-data-operations";
-import { toMarker } from "@swarmkit/spec/records";
+import { type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import { toIncoming } from "../../local-data/markers.ts";
 import { putCopy } from "../../local-data/volume-copies.ts";
 import { hostOf } from "../../model/engine-support.ts";
@@ -71,10 +72,20 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
       usersOf(transaction, volumeOn(mount.name, nodeId)).some(
         ({ serviceId, slot }) => serviceId === service.id && slot !== move.slot,
       );
+    // So does a global writer, which cannot follow, even while it has no task there.
+    const hasGlobalWriter = (nodeId: string): boolean => {
+      const node = transaction.get("node", nodeId);
+      return sharersOf(transaction, mount.name).some(
+        ({ mount: its, service: { spec } }) =>
+          spec.global && its.isWritable && node && meetsConstraints(spec.task, node),
+      );
+    };
+    const isUsed = ({ nodeId }: CopyRecord): boolean =>
+      hasOtherReplica(nodeId) || hasGlobalWriter(nodeId);
     const givenUp = [location.current, ...location.alternatives]
       .flatMap(withRivals)
       .filter(({ record }) => record.dataId !== kept?.record.dataId)
-      .filter(({ onNodes }) => !onNodes.some(({ nodeId }) => hasOtherReplica(nodeId)));
+      .filter(({ onNodes }) => !onNodes.some(isUsed));
     if (kept !== undefined && givenUp.length === 0) continue;
     const place = placeOn(target, mount.name);
     putCopy(transaction, chooseCopy(copies, { place, kept, givenUp, freshId: move.taskId }));
