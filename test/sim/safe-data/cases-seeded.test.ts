@@ -23,6 +23,11 @@ test.each([
     730359,
     "wait 1; flush; file accept web /c=/srv/files/sub image=store; safe; file yes db roles=/a=shared; file accept web /a=/srv/files/sub /c=anonymous roles=/a=scratch host=h3; file accept web remove",
   ],
+  [
+    "a replica returns to a rejoined host although its volume is scratch space on another one",
+    760319,
+    "wait 1; safe; file accept db /a=./data /b=own method=dump roles=/b=scratch; file accept web /a=own method=dump; backup db; file yes db /a=spare:ro; wait 6; rejoin h1",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

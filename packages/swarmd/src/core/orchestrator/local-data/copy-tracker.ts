@@ -137,14 +137,24 @@ function isGone(view: ReadView, { nodeId, presence }: CopyRecord): boolean {
  * because that also visits all of its copies.
  */
 function findRemembered(view: ReadView): (copy: CopyRecord) => boolean {
-  const byNode = new Map<string, ReadonlySet<string>>();
+  const byNode = new Map<string, { serviceIds: ReadonlySet<string>; names: ReadonlySet<string> }>();
+  const describeSlots = (nodeId: string) => {
+    const slots = listRecordsOn(view, slotRecords, nodeId);
+    // A host that rejoins must also get back the slots that have shared its copy with the last writer.
+    const left = view.get("node", nodeId)
+      ? []
+      : slots.filter((it) => view.get("service", it.serviceId));
+    return {
+      serviceIds: new Set(slots.map(({ serviceId }) => serviceId)),
+      names: new Set(left.flatMap(({ volumes }) => volumes)),
+    };
+  };
   return (copy) => {
-    const { nodeId, serviceId } = copy;
-    const serviceIds =
-      byNode.get(nodeId) ??
-      new Set(listRecordsOn(view, slotRecords, nodeId).map((slot) => slot.serviceId));
-    byNode.set(nodeId, serviceIds);
-    return serviceIds.has(serviceId) || hasVanished(view, copy) || isGlobalData(view, copy);
+    const { name, nodeId, serviceId } = copy;
+    const slots = byNode.get(nodeId) ?? describeSlots(nodeId);
+    byNode.set(nodeId, slots);
+    if (slots.serviceIds.has(serviceId) || slots.names.has(name)) return true;
+    return hasVanished(view, copy) || isGlobalData(view, copy);
   };
 }
 
