@@ -107,6 +107,41 @@ test.each([
   expect((await run("volume ls --old")).stdout).toMatch(new RegExp(`${own} +${from.name}`));
 });
 
+test.each([
+  ["a global reader", "file accept web /a=/srv/files:ro mode=global method=none"],
+  ["a removed reader", "file accept web /a=/srv/files:ro; wait 4; ctl yes service rm shop_web"],
+])("the directory of %s does not keep a choice from the writer", async (_, steps) => {
+  const { from, hostOf, run, to, world } = await start(`${writer}; ${steps}; wait 4`);
+  to.node.write("/srv/files", from.node.read("/srv/files"));
+  for (const { name } of [to, from]) {
+    await run("service scale shop_db=0");
+    await world.wait(15_000);
+    expect((await run(`volume choose /srv/files --node ${name}`)).exitCode).toBe(0);
+    await run("service scale shop_db=1");
+    expect(hostOf("shop_db")?.name).toBe(name);
+  }
+});
+
+test.each(["earlier", "new"])(
+  "a choice takes a lost writer along with its %s reader",
+  async (age) => {
+    const { from, hostOf, run, to, world } = await start(writer);
+    const mount = "--mount type=bind,source=/srv/files,target=/a,readonly";
+    const create = `service create -d --name shop_web ${mount} other`;
+    if (age === "earlier") await run(create);
+    await world.wait(10_000);
+    to.node.write("/srv/files", from.node.read("/srv/files"));
+    await world.do(`power-off ${from.name}`);
+    await world.wait(60_000);
+    if (age === "new") await run(create);
+    await world.wait(20_000);
+    expect((await run(`volume choose /srv/files --node ${to.name}`)).exitCode).toBe(0);
+    await world.do(`power-on ${from.name}`);
+    await world.wait(30_000);
+    expect([hostOf("shop_web")?.name, hostOf("shop_db")?.name]).toEqual([to.name, to.name]);
+  },
+);
+
 test("replicas that share a directory move together", async () => {
   const { from, run, to, world } = await start(
     "safe; file accept db /a=/srv/files roles=/a=shared replicas=2; wait 4",
@@ -177,6 +212,7 @@ test.each([":ro", ""])("a user%s with data of its own is moved as advised", asyn
   expect(hostOf("shop_web")).toBeUndefined();
   const moved = await run(advice);
   expect(moved.exitCode, moved.stderr).toBe(0);
+  expect(moved.stderr).not.toContain("moves without the data");
   expect([hostOf("shop_web")?.name, hostOf("shop_db")?.name]).toEqual([to.name, to.name]);
   expect((await run("status")).stdout).toContain("Problems    : none");
 });

@@ -38,6 +38,7 @@ export function findUnmovedData(
   state: SwarmState,
   first: Task,
   group: MoveGroup,
+  targetId: string,
 ): readonly Finding[] {
   const neighbors = state.find("task", { by: "node", nodeId: first.nodeId }).filter(isWanted);
   const reasons = [first, ...group.tasks].flatMap((task) => {
@@ -45,6 +46,9 @@ export function findUnmovedData(
     const provided = [
       ...listProvidedSources(state, task),
       ...(findStackHome(state, task)?.paths ?? []),
+      ...bindingsOf(state, task).flatMap((it) =>
+        it.kind === "path" && it.node?.id === targetId ? it.source : [],
+      ),
     ];
     return [describeUncopied(task, provided) ?? [], describeReaders(task, neighbors)];
   });

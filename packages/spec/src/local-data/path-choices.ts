@@ -10,15 +10,17 @@ import { bindingsOf } from "./bindings.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
+  hostPathOf,
   isOnShare,
   isWithin,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, isLeftOver, toPathPrefix } from "./directory-locator.ts";
+import { findNodeOf, isLeftOver, listDirectories, toPathPrefix } from "./directory-locator.ts";
 import { toWarning } from "./left-data.ts";
+import { isTemplated } from "./local-volumes.ts";
 import { listPathPeers } from "./path-peers.ts";
-import { listOpenPaths, type PathSurvey, toSurveyKey } from "./path-surveys.ts";
+import { judgePaths, listOpenPaths, type PathSurvey, toSurveyKey } from "./path-surveys.ts";
 import {
   findObstacle,
   listPathUsers,
@@ -35,6 +37,8 @@ interface PathChoice {
   readonly directories: ReadonlyMap<string, DirectoryRecord>;
   /** The tasks that have no directory yet go to the node. */
   readonly surveys: ReadonlyMap<string, PathSurvey>;
+  /** The hosts that the path's writers leave. Empty if the choice is meant for a replica that has its own files on the node. */
+  readonly leftHostnames: readonly string[];
 }
 
 export function choosePath(state: SwarmState, path: string, node: Node): PathChoice {
@@ -43,13 +47,47 @@ export function choosePath(state: SwarmState, path: string, node: Node): PathCho
       ([, it]) => it.path === path && (isOnShare(it) || findNodeOf(state, it)?.id === node.id),
     )
     .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
-  const surveys = state
+  const open = state
     .find("task", { by: "task-state", state: "PENDING" })
     .filter((task) => isWanted(task) && meetsConstraints(task.spec, node))
-    .flatMap((task) => listOpenPaths(state, task))
-    .filter(({ survey }) => survey.path === path)
-    .map(({ survey }) => [toSurveyKey(survey), { ...survey, chosenId: node.id }] as const);
-  return { directories: new Map(directories), surveys: new Map(surveys) };
+    .flatMap((task) => listOpenPaths(state, task).map((it) => ({ ...it, task })))
+    .filter(({ survey }) => survey.path === path);
+  const surveys = open.map(
+    ({ survey }) => [toSurveyKey(survey), { ...survey, chosenId: node.id }] as const,
+  );
+  const hosts = listWriterHosts(state, path, node);
+  const isWritersNode = (id: string): boolean =>
+    hosts.includes(state.get("node", id)?.description?.hostname ?? "");
+  const followsWriter = ({ binding, task }: (typeof open)[number]): boolean =>
+    hosts.includes(binding.directory?.hostname ?? "") ||
+    judgePaths(state, task).some(
+      (it) => it.path === path && it.nodeIds?.length === 1 && it.nodeIds.every(isWritersNode),
+    );
+  const isSeparate =
+    listDirectories(state, path).some((it) => needsChoice(state, it, node)) ||
+    !open.every(followsWriter);
+  return {
+    directories: new Map(directories),
+    surveys: new Map(surveys),
+    leftHostnames: isSeparate ? [] : hosts,
+  };
+}
+
+/** Neither a former user of the path nor a reader that runs has to accept the node's directory. */
+function needsChoice(state: SwarmState, record: DirectoryRecord, node: Node): boolean {
+  if (isOnShare(record)) return true;
+  const [service] = state.find("service", { by: "name", name: record.service });
+  if (service === undefined || findNodeOf(state, record)?.id !== node.id) return false;
+  const sources = service.spec.task.container?.mounts.map(hostPathOf) ?? [];
+  if (!sources.some((it) => it === record.path || isTemplated(it))) return false;
+  return (
+    record.isWritable ||
+    state
+      .find("task", { by: "service", serviceId: service.id })
+      .some(
+        (it) => isWanted(it) && it.status.state !== "RUNNING" && [node.id, ""].includes(it.nodeId),
+      )
+  );
 }
 
 export interface Relocation {
@@ -59,7 +97,7 @@ export interface Relocation {
 }
 
 /** Returns the other hosts on which protected services write to the path, or to a part of it. */
-export function listWriterHosts(state: SwarmState, path: string, node: Node): readonly string[] {
+function listWriterHosts(state: SwarmState, path: string, node: Node): readonly string[] {
   const peers = listPathPeers(state, { isWritable: true, name: path }).filter(({ service }) =>
     protectsPlace(state, service.spec),
   );

@@ -18,7 +18,7 @@ import { directoryRecords, toHostName } from "./directories.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
-import { choosePath, listWriterHosts, relocatePath } from "./path-choices.ts";
+import { choosePath, relocatePath } from "./path-choices.ts";
 import { surveyRecords } from "./path-surveys.ts";
 import { describeLeftUser, listFollowers } from "./path-users.ts";
 import {
@@ -100,7 +100,7 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   const findings =
     group === undefined || findLeftPath(state, task, { targetId })
       ? []
-      : [...findUnmovedData(state, task, group)];
+      : [...findUnmovedData(state, task, group, targetId)];
   if (skipsCopy) findings.push(...warnOfFollowers(state, task, target));
   if (holder !== undefined) {
     const held = denyHeld(holder, `volume ${holder.volume}`);
@@ -203,11 +203,9 @@ function chooseDirectory(
   state: SwarmState,
   node: wire.Node,
 ): Decision {
-  const { directories, surveys } = choosePath(state, name, node);
+  const { directories, leftHostnames, surveys } = choosePath(state, name, node);
   const rival = chooseRival(state, name, node);
-  const isNew = rival === undefined && directories.size + surveys.size === 0;
-  const writerHosts = isNew ? listWriterHosts(state, name, node) : [];
-  if (isNew && writerHosts.length === 0) {
+  if (rival === undefined && directories.size + surveys.size + leftHostnames.length === 0) {
     const why = "no task has had that path on the node, or is waiting for a choice";
     const remedy =
       "check the path; to take a replica to files that you have copied, run 'swarmctl service move SERVICE.SLOT NODE --no-copy'";
@@ -224,7 +222,7 @@ function chooseDirectory(
     );
   }
   if (rival && "why" in rival) return deny("copy-unusable", name, rival.why, rival.remedy);
-  const moved = relocatePath(state, name, rival?.leftHostnames ?? writerHosts, node);
+  const moved = relocatePath(state, name, rival?.leftHostnames ?? leftHostnames, node);
   if ("why" in moved) return deny("copy-unusable", name, moved.why, moved.remedy);
   const records = new Map([...moved.directories, ...(rival?.directories ?? directories)]);
   const writes = [
