@@ -413,7 +413,7 @@ test("a relative mount that has survived on two hosts follows the choice only wi
   };
   const home = `--home ${later}:${source.replace(/\/data$/, "")}`;
   const deployed = await world.run({
-    line: `stack deploy -d --resolve-image never shop ${home}`,
+    line: `stack deploy -d --resolve-image never shop ${home} --accept-risk drop:shop_db:/a`,
     files,
   });
   expect(deployed.exitCode, deployed.stderr).toBe(0);
