@@ -67,6 +67,7 @@ export {
   resticDownloadAdvice,
   selectCredentials,
 } from "./recovery-kit.ts";
+export { planRedisSave } from "./redis-save.ts";
 export type { HeldCopy, KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
 export { listFilled, listPossiblyKept, parseCopyKey, toCopyKey, toKept } from "./restore-steps.ts";
 export {

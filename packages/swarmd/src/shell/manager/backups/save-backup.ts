@@ -1,7 +1,8 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 
 import { mkdir } from "node:fs/promises";
-import { copyOn, protectsData, toData } from "@swarmkit/spec/data-model";
+import { planRedisSave } from "@swarmkit/spec/backups";
+import { copyOn, findLabels, protectsData, toData } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
 import { slotKey } from "@swarmkit/spec/local-data";
@@ -219,6 +220,8 @@ export class BackupRun {
       await this.#saveFile(dump.file, command.dump(), { command });
       this.#warnings.add(describeErrorOutput(dump.file.path, command.errorOutput));
     }
+    const unflushed = dump === undefined ? await this.#flush(slot) : "";
+    this.#warnings.add(unflushed);
     const names = files.map((file) => file.readFrom ?? file.volume);
     const [volume = "", ...others] = names;
     const isPaused = this.#job.head.method === "pause";
@@ -232,6 +235,9 @@ export class BackupRun {
         const inspect = { ...call, query: { outer: toRequestName(file.volume) } };
         const inspection = await node.ask(inspect, signal);
         const { hasFiles, idShift = "", nestedPaths = [] } = inspection;
+        // An earlier snapshot is what a power failure would leave, but none is no backup.
+        if (unflushed && !hasFiles && files.length === 1)
+          throw new Error(`${unflushed}, and ${file.source} has no files`);
         const unsaved = nestedPaths.filter((path) => !files.some((it) => it.target === path));
         const problem = checkNested(store.view(), file.volume, unsaved);
         if (problem !== undefined) throw new Error(problem);
@@ -249,6 +255,19 @@ export class BackupRun {
     } finally {
       if (isPaused) await removeStaged(node, names);
     }
+  }
+
+  /** Returns why the files may lack what the server has in memory, or "". */
+  async #flush({ task }: SlotSource): Promise<string> {
+    const view = this.#context.store.view();
+    const save = task && protectsData(view, findLabels(view, task)) && planRedisSave(task.spec);
+    if (!task || !save) return "";
+    const command = new TaskCommand(this.#context, task, save.words);
+    return command.load([Buffer.from(save.input)], "backup").then(
+      () => "",
+      (error: unknown) =>
+        `Redis has not written its latest keys (${command.errorOutput || messageOf(error)})`,
+    );
   }
 
   /** Returns false if the volume must be saved as an archive. The receipt commits the tree, so a failure leaves no backup. */

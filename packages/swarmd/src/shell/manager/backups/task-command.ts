@@ -55,7 +55,7 @@ export class TaskCommand {
   /** Succeeds only if the command has received all of the input and exited with status 0. */
   async load(
     input: AsyncIterable<Uint8Array> | readonly Uint8Array[],
-    kind: "restore" | "verify" = "restore",
+    kind: "backup" | "restore" | "verify" = "restore",
   ): Promise<void> {
     let isSent = false;
     const over = this.#over;
