@@ -57,3 +57,22 @@ test.each([0, 1, 2])("a new service finds files that host %d has not reported", 
   const { stdout } = await world.run({ line: "service ps db" });
   expect(stdout).toMatch(new RegExp(`RUNNING +RUNNING .* ${name}`));
 });
+
+test.each([
+  ["type=volume,source=keys", "redis:7", false],
+  ["type=bind,source=/srv/keys", "redis:7 --save 60 1", false],
+  ["type=volume,source=keys", "redis:7 --save '' --port 1", true],
+  ["type=volume,source=keys", "box", true],
+])("with %s, whether an empty %s fails over is %s", async (mount, program, failsOver) => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  await scenario.do("safe");
+  for (const { node } of world.hosts) node.write("/srv/keys", {});
+  const line = `service create --name keys --mount ${mount},target=/c ${program}`;
+  expect((await world.run({ line })).exitCode).toBe(0);
+  await world.wait(6000);
+  const first = world.hosts.find((it) => it.listRunning().length > 0);
+  await world.do(`power-off ${first.name}`);
+  await world.wait(120_000);
+  expect(world.hosts.some((it) => it !== first && it.listRunning().length > 0)).toBe(failsOver);
+});

@@ -49,6 +49,7 @@ import {
   roleOf,
 } from "./protection.ts";
 import { findRole, listMountsOf } from "./roles.ts";
+import { savesSnapshots } from "./server-directory.ts";
 import { isSticky } from "./slot-locator.ts";
 import { formatDoubt, homeDoubt, splitDataDoubt } from "./task-moves.ts";
 import { findExpandedDirectory } from "./templated-sources.ts";
@@ -113,6 +114,7 @@ function isFree(
   if (!isStickyByProtection(state, labels)) return false;
   const mayLeaveShare = it.role === "shared" || isPolicySet(stopAfterPolicy, labels);
   if (it.role === "scratch" || (mayLeaveShare && isOnShare(it.directory))) return true;
+  if (it.isWritable && savesSnapshots(user.spec)) return false;
   return (
     it.isUnused && (it.isWritable || it.kind === "volume") && !hasPartner(state, user, it, all)
   );

@@ -26,7 +26,7 @@ export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | un
     );
     return `${step.wanted.key}${mayBeShare ? " (unless it is on a share)" : ""}`;
   });
-  return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
+  return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. One that has yet to write its first file starts elsewhere instead. ${markAdvice}\n`;
 }
 
 export function describeAssumedScratch(
