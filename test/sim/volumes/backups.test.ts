@@ -148,7 +148,7 @@ test("a new volume under another name does not become the latest backup", async 
   const renamed = ["service rm db", "wait 15", ...saved("db", "--volume typo:/a")];
   const log = await run([...db, ...renamed, "backup restore db", "wait 3", "backup run db"]);
   expect(log).toMatch(
-    /Saved db.*volume data was .*nothing was saved.*has replaced typo.*Saved db/s,
+    /Saved db.*of volume data, and the service now mounts typo.*nothing was saved.*has replaced typo.*Saved db/s,
   );
 });
 

@@ -55,6 +55,11 @@ export function checkDataIds(
   const [volume] =
     lost.find(([, slot]) => lost.length === keys.length || slots.includes(Number(slot))) ?? [];
   if (volume === undefined) return undefined;
+  const [successor] = Object.keys(current)
+    .map(volumeOf)
+    .filter((name) => !keys.map(volumeOf).includes(name));
+  if (successor !== undefined && !Object.keys(current).map(volumeOf).includes(volume))
+    return `the last backup is of volume ${volume}, and the service now mounts ${successor} instead, so nothing was saved; if ${successor} has the right data, run 'swarmctl backup run --force ${service}'; only to replace that data with the backup of ${volume}, run 'swarmctl backup restore ${service}'`;
   const what = `volume ${volume} was created again, unmounted or exchanged for another copy since the last backup`;
   return `${what}, so nothing was saved; look for its data with 'swarmctl volume ls --local'; ${adviseOnLoss(service)}`;
 }
