@@ -89,7 +89,7 @@ test.each([
   const { from, hostOf, run, to, world } = await start(
     `safe; file accept db /a=${own}; wait 4; file accept web /a=${mount}; write; wait 4`,
   );
-  const choose = `volume choose /srv/files --node ${to.name}`;
+  const choose = `volume choose /srv/files${own === mount ? "/" : ""} --node ${to.name}`;
   to.node.write("/srv/files", { ...from.node.read("/srv/files"), "sub/file": "copied" });
   expect((await run(choose)).stderr).toContain("is still writing to it");
   const writers = mount.endsWith(":ro") ? ["db"] : ["db", "web"];

@@ -9,12 +9,14 @@ import {
   declinesStickyVolumes,
   findHome,
   findHomeOf,
+  isDataPath,
   listWrittenPaths,
 } from "../local-data/directories.ts";
 import { describeUncopied, findLeftPath, listProvidedSources } from "../local-data/left-data.ts";
 import { isScratchPath, localVolumesOf, nameVolumes } from "../local-data/local-volumes.ts";
 import { listDataOn } from "../local-data/node-data.ts";
-import { protectsData } from "../local-data/protection.ts";
+import { adviseOnChoice } from "../local-data/path-users.ts";
+import { protectsData, protectsPlace } from "../local-data/protection.ts";
 import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
 import { readUnfitWait, repairObstacle } from "../local-data/task-moves.ts";
 import { expandSource } from "../local-data/templated-sources.ts";
@@ -114,16 +116,19 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
     `${name} needs ${nameSome(paths)}, so it stops until ${nodeName(node)} is active again, unless its next node has those files too`;
   const left = findLeftPath(state, task, { isDrain: true });
   if (left === undefined && !tracksSlots(state, spec)) return need ? { reason: need } : undefined;
+  const data = bindingsOf(state, task).filter((it) => it.isWritable && it.kind !== "anonymous");
+  const isChosen =
+    protectsPlace(state, spec) &&
+    data.some((it) => it.name === left && !it.isProject && isDataPath(it.name));
   const remedy =
     left === undefined
       ? "use --move-volumes to move the data with it"
-      : `to move it, stop its writes, copy ${left} and its other data to another node, and run 'swarmctl service move ${name} NODE --no-copy'`;
-  const data = bindingsOf(state, task).filter((it) => it.isWritable && it.kind !== "anonymous");
+      : `to move it, ${isChosen ? adviseOnChoice(left, "NODE") : `stop its writes, copy ${left} and its other data to another node, and run 'swarmctl service move ${name} NODE --no-copy'`}`;
   const waits = left !== undefined || waitsForNode(state, task);
   if (data.length > 0 && data.every((it) => it.isFree) && !waits)
     return data.some((it) => it.isUnused && it.role !== "scratch")
       ? {
-          reason: `${name} has no files yet, so it moves; if it writes some as it stops, as Redis does, it waits for ${nodeName(node)} instead`,
+          reason: `${name} has no files yet, so it moves; if it writes some as it stops, it waits for ${nodeName(node)} instead`,
           remedy,
         }
       : undefined;

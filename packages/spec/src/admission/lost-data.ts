@@ -16,7 +16,8 @@ import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-da
 import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
-import { roleOf } from "../local-data/protection.ts";
+import { adviseOnChoice } from "../local-data/path-users.ts";
+import { protectsPlace, roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { listCopies, meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
@@ -409,9 +410,10 @@ function findOutOfReach(
   const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}${binding.place?.isRequired ? ", so it would stay stopped until you move it" : ""}`;
   const home = meetsConstraints(spec.task, node) && findHomeOf(proposal.state, spec);
   const copy = isOwnPath ? "stop the writes, copy the directory to the new one, " : "";
+  const isChosen = isOwnPath && binding.isWritable && protectsPlace(proposal.state, spec);
   const remedy = home
     ? `the stack's directories are on ${home.hostname}, so first ${copy}run ${move.replace("NODE", home.hostname)}`
-    : `allow both nodes first, ${copy}run ${move}, and then change the constraints`;
+    : `allow both nodes first, ${isChosen ? adviseOnChoice(binding.name, "NODE") : `${copy}run ${move}`}; then change the constraints`;
   const create = isRemoved(proposal, service) ? "create the service as it was; then " : "";
   return { reason, remedy: create + remedy, leaves: toHostName(node).hostname };
 }

@@ -41,6 +41,15 @@ interface PathChoice {
   readonly leftHostnames: readonly string[];
 }
 
+/** Records have a path as its mounts spell it, whereas a shell's completion adds a slash. */
+export function findSpelling(state: SwarmState, typed: string): string {
+  const mounted = listPathPeers(state, { isWritable: true, name: typed }).map(
+    (it) => it.mount.name,
+  );
+  if (mounted.includes(typed)) return typed;
+  return mounted.find((it) => isWithin(it, typed) && isWithin(typed, it)) ?? typed;
+}
+
 export function choosePath(state: SwarmState, path: string, node: Node): PathChoice {
   const directories = [...listRecords(state, directoryRecords, toPathPrefix(path))]
     .filter(

@@ -128,7 +128,7 @@ export function describeLeftUser(
       findObstacle(state, other, path, target) ??
       (tie && {
         why: `${other.service.spec.annotations.name} would stay behind on the old copy of ${path}, because it also needs ${tie.name}`,
-        remedy: `${adviseOnChoice(path, toHostName(target).hostname)}, which says what else to bring`,
+        remedy: `${adviseOnChoice(path, toHostName(target).hostname)}; the choice says what else to bring`,
       });
     if (obstacle !== undefined) return `${obstacle.why}; ${obstacle.remedy}`;
   }
@@ -157,5 +157,5 @@ export function listFollowers(
 /** The only order in which nothing is lost that a program writes as it stops. */
 export function adviseOnChoice(path: string, hostname: string): string {
   const choose = formatShellLine(["swarmctl", "volume", "choose", path, "--node", hostname]);
-  return `scale the services that write to ${path} to 0, copy it to ${hostname}, and run '${choose}'`;
+  return `scale the services that write to ${path} to 0, copy it to ${hostname}, run '${choose}', and scale them up again`;
 }

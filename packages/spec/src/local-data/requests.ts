@@ -18,7 +18,7 @@ import { directoryRecords, toHostName } from "./directories.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
-import { choosePath, relocatePath } from "./path-choices.ts";
+import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
 import { surveyRecords } from "./path-surveys.ts";
 import { describeLeftUser, listFollowers } from "./path-users.ts";
 import {
@@ -199,10 +199,11 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
 }
 
 function chooseDirectory(
-  { contents, force, name }: wire.ChooseCopyRequest,
+  { contents, force, name: typed }: wire.ChooseCopyRequest,
   state: SwarmState,
   node: wire.Node,
 ): Decision {
+  const name = findSpelling(state, typed);
   const { directories, leftHostnames, surveys } = choosePath(state, name, node);
   const rival = chooseRival(state, name, node);
   if (rival === undefined && directories.size + surveys.size + leftHostnames.length === 0) {

@@ -197,8 +197,8 @@ function checkNodes(
     const host = target ? hostOf(target) : "NODE";
     const hasVolumes = localVolumesOf(spec.task).length > 0;
     if (protectsPlace(view, spec) && isDataPath(path)) {
-      const then = hasVolumes ? ", and move it again for its volumes" : "";
-      return `bind mount ${path} cannot be copied; ${adviseOnChoice(path, host)}; then scale up${then}`;
+      const then = hasVolumes ? "; then move it again for its volumes" : "";
+      return `bind mount ${path} cannot be copied; ${adviseOnChoice(path, host)}${then}`;
     }
     if (hasVolumes)
       return `bind mount ${path} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;
