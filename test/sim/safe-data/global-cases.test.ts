@@ -43,6 +43,16 @@ test.each([
     `safe; file accept db /a=own mode=global host=${host}; file accept web /a=own host=h1; file accept web host=any; ctl accept service move shop_web.1 h3 --no-copy; wait 6; crash db; crash web; wait 6`,
     { reverted: 0 },
   ]),
+  [
+    "a reader does not start on a stand-in for a global writer's directory",
+    "safe; file accept db /a=/srv/files:ro; flags accept solo /b=/srv/files mode=global; exchange /srv/files; flags script db version=2",
+    { started: 5 },
+  ],
+  [
+    "a global service's hook runs although each node has files at its path",
+    "safe; file accept web /a=/srv/files mode=global; wait 6; file script web hook=ok version=2; wait 12",
+    { started: 6 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

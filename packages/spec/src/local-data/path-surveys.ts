@@ -41,6 +41,7 @@ import {
   silentNodesDoubt,
 } from "./task-moves.ts";
 import { withSlotPaths } from "./templated-sources.ts";
+import { ownerOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */
@@ -168,7 +169,10 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
     [...new Set(ids)].filter((id) => eligible.has(id));
   const [local, shared] = [among(survey.local), among(survey.shared)];
   const found = [...local, ...shared];
-  const isPerNode = !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
+  // A global service's hook may use any node's files.
+  const isPerNode =
+    ownerOf(state, task)?.spec.global !== undefined ||
+    !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
   // Any other node would give the replica the share's bare mount point.
   const isShare = shared.length > 0 && (binding.role === "shared" || local.length === 0);
   if (isPerNode && binding.isWritable)

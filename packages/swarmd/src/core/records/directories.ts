@@ -359,9 +359,17 @@ function findWritten(view: ReadView, { nodeId }: Task, read: Binding): Directory
   const writers = listPathPeers(view, read)
     .filter(({ mount }) => mount.name === read.name && read.role !== "scratch")
     .map(({ service }) => service.spec.annotations.name);
-  return listDirectories(view, read.name).find(
-    (it) => it.nodeId === nodeId && writers.includes(it.service) && !isOfFile(it.identity),
-  );
+  // A global writer is no peer, because it places no reader.
+  const isOfGlobal = ({ isWritable, service: name }: DirectoryRecord): boolean => {
+    const { spec } = view.find("service", { by: "name", name })[0] ?? {};
+    if (!spec?.global || !isWritable || read.role === "scratch") return false;
+    return (spec.task.container?.mounts ?? []).some(
+      (it) => hostPathOf(it) === read.name && !it.readonly && roleOf(spec, it) !== "scratch",
+    );
+  };
+  return listDirectories(view, read.name)
+    .filter((it) => it.nodeId === nodeId && !isOfFile(it.identity))
+    .find((it) => writers.includes(it.service) || isOfGlobal(it));
 }
 
 /** Another host's own directory is expected to differ, and so is one that no service writes to. */
