@@ -71,9 +71,15 @@ test.each([
   await world.wait(30_000);
   expect(hostOf("shop_web")).toBeUndefined();
   expect((await run("status")).stdout).toContain("swarmctl volume choose /srv/files --node NODE");
-  const { name } = side === "to" ? hostOf("shop_db") : from;
+  const to = hostOf("shop_db");
+  const { name } = side === "to" ? to : from;
   await run("service scale shop_db=0");
-  const chosen = await run(`volume choose /srv/files --node ${name}`);
+  await world.wait(15_000);
+  to.node.write("/srv/files/sub", { later: "after the restore" });
+  from.node.write("/srv/files", { a: "1", b: "2", c: "3", d: "4", e: "5", f: "6" });
+  const choose = `volume choose /srv/files --node ${name}`;
+  expect((await run(choose)).stderr).toContain("add --force");
+  const chosen = await run(`${choose} --force`);
   expect(chosen.exitCode, chosen.stderr).toBe(0);
   await run("service scale shop_db=1 --accept-risk share:shop_db:/a");
   await world.wait(30_000);
@@ -112,10 +118,13 @@ test.each([
   ["a removed reader", "file accept web /a=/srv/files:ro; wait 4; ctl yes service rm shop_web"],
 ])("the directory of %s does not keep a choice from the writer", async (_, steps) => {
   const { from, hostOf, run, to, world } = await start(`${writer}; ${steps}; wait 4`);
-  to.node.write("/srv/files", from.node.read("/srv/files"));
-  for (const { name } of [to, from]) {
+  for (const [source, { name, node }] of [
+    [from, to],
+    [to, from],
+  ]) {
     await run("service scale shop_db=0");
     await world.wait(15_000);
+    node.write("/srv/files", source.node.read("/srv/files"));
     expect((await run(`volume choose /srv/files --node ${name}`)).exitCode).toBe(0);
     await run("service scale shop_db=1");
     expect(hostOf("shop_db")?.name).toBe(name);
@@ -135,7 +144,7 @@ test.each(["earlier", "new"])(
     await world.wait(60_000);
     if (age === "new") await run(create);
     await world.wait(20_000);
-    expect((await run(`volume choose /srv/files --node ${to.name}`)).exitCode).toBe(0);
+    expect((await run(`volume choose /srv/files --node ${to.name} --force`)).exitCode).toBe(0);
     await world.do(`power-on ${from.name}`);
     await world.wait(30_000);
     expect([hostOf("shop_web")?.name, hostOf("shop_db")?.name]).toEqual([to.name, to.name]);
@@ -222,4 +231,22 @@ test("a task whose volume is not at its stack's home is told of --home", async (
     "safe; flags accept solo /a=own host=h3; wait 4; ctl yes service rm solo; file accept db /a=own /b=./data; wait 4",
   );
   expect((await run("task why shop_db")).stdout).toContain("deploy with --home NODE:DIRECTORY");
+});
+
+test.each([
+  ["partial", "has fewer files (1) than"],
+  ["unreachable", "cannot be compared"],
+])("the choice of a copy that is %s needs --force", async (kind, reason) => {
+  const { from, hostOf, run, to, world } = await start(`${writer}; write; wait 4`);
+  await run("service scale shop_db=0");
+  await world.wait(15_000);
+  from.node.write("/srv/files", { one: "1", two: "2" });
+  to.node.write("/srv/files", { one: "1" });
+  if (kind === "unreachable") await world.do(`power-off ${from.name}`);
+  const choose = `volume choose /srv/files --node ${to.name}`;
+  const { exitCode, stderr } = await run(choose);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining(reason)]);
+  expect((await run(`${choose} --force`)).exitCode).toBe(0);
+  await run("service scale shop_db=1");
+  expect(hostOf("shop_db")?.name).toBe(to.name);
 });

@@ -53,8 +53,15 @@ test("an earlier home that lacks later files is a risk", async () => {
   expect(output).toContain("fewer files (3)");
 });
 
-test.each(["down", "unprotected"])("a source that is %s is not compared", async (state) => {
-  const hosts = await copy({ one: "11" }, state === "down" ? "safe" : "docker");
-  if (state === "down") await hosts.setPower("node-2", false);
+test("an unprotected copy is not compared", async () => {
+  const hosts = await copy({ one: "11" }, "docker");
   expect(await hosts.ctl(move, compose)).toContain("have not been compared");
+});
+
+test("a copy whose source is down needs --lenient", async () => {
+  const hosts = await copy({ one: "11" });
+  await hosts.setPower("node-2", false);
+  expect(await hosts.ctl(move, compose, server, 1)).toContain("cannot be compared");
+  await hosts.ctl(`${move} --lenient`, compose);
+  expect(hosts.runningOn).toEqual(["node-3"]);
 });

@@ -13,6 +13,7 @@ import {
   unknownDirectory,
 } from "./directories.ts";
 import { findNodeOf, listDirectories, toPathPrefix } from "./directory-locator.ts";
+import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
 import { checkPlacement, type Obstacle } from "./path-users.ts";
 
 /** Makes old copies of the rivals, except those that a writer uses now. */
@@ -98,4 +99,41 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
     directories: new Map(users.map(([key, it]) => [key, choose(it)])),
     restores: new Map(waiting.map(([key, it]) => [key, resume(it)])),
   };
+}
+
+export interface GivenUpPath {
+  readonly node: Node;
+  readonly path: string;
+  /** Whether the chosen node has had the path before. */
+  readonly isReturn: boolean;
+}
+
+/**
+ * Returns the directories of which the chosen one is meant to be a copy. There are none if the leader will refuse the choice,
+ * or after a recovery, whose rivals are expected to differ.
+ */
+export function listGivenUpPaths(
+  state: SwarmState,
+  typed: string,
+  node: Node,
+): readonly GivenUpPath[] {
+  const path = findSpelling(state, typed);
+  const rival = chooseRival(state, path, node);
+  if (rival && "why" in rival) return [];
+  const left = (rival ?? choosePath(state, path, node)).leftHostnames;
+  if ("why" in relocatePath(state, path, left, node)) return [];
+  const written = listDirectories(state).filter((it) => it.isWritable && isWithin(it.path, path));
+  const parts = written.filter((it) => it.path !== path && it.formerHostnames.length > 0);
+  if (rival && parts.length === 0) return [];
+  const { hostname } = toHostName(node);
+  return left.flatMap((source) => {
+    const from = findNodeOf(state, { hostname: source, nodeId: "" });
+    const returning = written.filter(
+      (it) => it.hostname === source && it.formerHostnames.includes(hostname),
+    );
+    // A part has been the only files of the directory on its new host.
+    const paths = rival && returning.length > 0 ? returning.map((it) => it.path) : [path];
+    const isReturn = returning.length > 0;
+    return from ? [...new Set(paths)].map((it) => ({ node: from, path: it, isReturn })) : [];
+  });
 }

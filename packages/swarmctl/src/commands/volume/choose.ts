@@ -13,6 +13,7 @@ import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
+import { describeDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
 import { requestLocalData } from "../../operations/local-data/requests.ts";
 import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
@@ -55,6 +56,12 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       ? inspectPath(context, node, volume)
       : inspectCopy(client, node, volume));
     const contents = (inspection && (inspection.hasFiles ? "files" : "empty")) ?? "";
+    if (kind === "path" && contents === "files" && flags.force !== true) {
+      const why = await describeDoubtfulChoice(context, { node, path: volume });
+      const remedy =
+        "copy the files that it lacks, and any that are newer on the other node; only to continue without them, add --force";
+      if (why !== undefined) throw new CliError("failed", { what, why, remedy });
+    }
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
     const choice = await requestLocalData(client, "ChooseCopy", request, what);
     if (kind === "volume") await inspectCopy(client, node, volume);

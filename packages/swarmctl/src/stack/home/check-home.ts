@@ -24,7 +24,7 @@ import { byName, ofStack } from "../present.ts";
 import { checkUnseenFiles, isProtectedData } from "./check-checkout.ts";
 import { findGaps, type Gap, reportGaps } from "./check-files.ts";
 import { checkIdentity, findWritten, isRenamed } from "./check-identity.ts";
-import { findPartialCopy } from "./check-partial.ts";
+import { judgeCopy } from "./check-partial.ts";
 import { findLastNode, findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
 import { formatCopy } from "./copy-command.ts";
 import { type Contents, inspectContents, inspectExcept } from "./home-contents.ts";
@@ -223,12 +223,19 @@ async function checkMove(
   }
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return false;
   const move = source && target && { mount, source, from, target, to };
-  const partial =
-    move && found?.hasFiles && left?.hasFiles && (await findPartialCopy(context, move, facts));
+  const isCompared = isProtectedData(mount, facts) && found?.hasFiles && left?.hasFiles !== false;
+  const verdict = isCompared && move && (await judgeCopy(context, move));
+  const partial = typeof verdict === "object" && verdict;
   if (partial) risks.push(partial);
   if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
   if (partial || (isUnused && found?.hasFiles)) return true;
-  if (found?.hasFiles)
+  if (isCompared && !verdict)
+    problems.cannot(mount.place, {
+      what,
+      why: `its files cannot be compared with the current ones in ${from} on ${origin}`,
+      remedy: `bring that node back; if it is lost, --lenient uses the files that are in ${to}`,
+    });
+  else if (found?.hasFiles)
     problems.warn(mount.place, {
       what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,
       why: `they have not been compared with the current ones in ${from} on ${origin}`,
