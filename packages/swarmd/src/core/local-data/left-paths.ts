@@ -4,6 +4,7 @@
 import type { Node, Resource } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import {
+  findDirectory,
   findLabels,
   listDirectories,
   listDirectoryMounts,
@@ -12,6 +13,7 @@ import {
 import {
   type DirectoryRecord,
   directoryRecords,
+  fitsOnOneNode,
   hostPathOf,
   toHostName,
 } from "@swarmkit/spec/directories";
@@ -56,8 +58,12 @@ export function recordBriefWriters(
   for (const task of tx.find("task", { by: "node", nodeId })) {
     const { container, message, state } = task.status;
     if (!(state === "SHUTDOWN" && container?.containerId) && message !== otherCopyMessage) continue;
+    // Tasks that cannot share a node each have their own directory.
+    const spec = tx.get("service", task.serviceId)?.spec;
+    const isApart = spec ? !fitsOnOneNode(spec) : task.slot === 0 && !task.jobIteration;
     const isRecorded = (path: string): boolean =>
-      listDirectories(tx, path).some(({ isWritable }) => isWritable);
+      findDirectory(tx, task, path)?.isWritable ||
+      listDirectories(tx, path).some((it) => it.isWritable && (!isApart || it.nodeId === nodeId));
     const paths = listDirectoryMounts(tx, task)
       .flatMap((mount) => (mount.readonly ? [] : hostPathOf(mount)))
       .filter((path) => (path in directories || path in files) && !isRecorded(path));
