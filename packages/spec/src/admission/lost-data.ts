@@ -54,7 +54,13 @@ import {
   targetOf,
 } from "./mounted-data.ts";
 import { compareServers, findMovedServer } from "./moved-server.ts";
-import { isRemoved, listOwned, listRead, type OwnedData } from "./owned-data.ts";
+import {
+  isRemoved,
+  listOwned,
+  listProposedBindings,
+  listRead,
+  type OwnedData,
+} from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
 import { createdAt, findMovedPath, listPredecessors } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
@@ -353,14 +359,24 @@ function findHidden(old: ServiceSpec, mount: Mount, spec: ServiceSpec): Loss | u
   };
 }
 
-/** A renamed service has no copy of its own, so it joins the one to which another service writes. */
+/** A renamed service has no copy of its own, so it joins the one to which another service writes, or that its name has had. */
 function findRivalCopy(
   service: Service,
-  { binding }: OwnedData,
+  { binding, slot }: OwnedData,
   spec: ServiceSpec,
   proposal: Proposal,
 ): Loss | undefined {
   if (binding?.location === undefined) return undefined;
+  const { name } = spec.annotations;
+  const own = binding.location.current.record;
+  const [copy] = listProposedBindings(proposal, spec, slot).flatMap((it) =>
+    it.name === binding.name && it.location?.isOwn ? it.location.current.record : [],
+  );
+  if (copy !== undefined && copy.dataId !== own.dataId)
+    return {
+      reason: `service ${name} would return to its earlier copy of volume ${binding.name} on ${copy.hostname}, but ${service.spec.annotations.name} has its data on ${own.hostname}`,
+      remedy: "keep the service's name, or choose one that no service has had",
+    };
   const rival = meantBy(proposal.state, binding.name).find(({ record }) => {
     const node = proposal.state.get("node", record.nodeId);
     const isUsed =
@@ -368,10 +384,9 @@ function findRivalCopy(
     return isUsed && node && node !== binding.node && proposal.eligibleNodes(spec).has(node);
   });
   if (rival === undefined) return undefined;
-  const own = binding.location.current.record.hostname;
   return {
-    reason: `service ${spec.annotations.name} may start on the copy of volume ${binding.name} on ${rival.record.hostname}, but ${service.spec.annotations.name} has its data on ${own}`,
-    remedy: `keep the service's name, or add the constraint node.hostname==${own}`,
+    reason: `service ${name} may start on the copy of volume ${binding.name} on ${rival.record.hostname}, but ${service.spec.annotations.name} has its data on ${own.hostname}`,
+    remedy: `keep the service's name, or add the constraint node.hostname==${own.hostname}`,
   };
 }
 
