@@ -53,6 +53,11 @@ test.each([
     "safe; file accept web /a=/srv/files mode=global; wait 6; file script web hook=ok version=2; wait 12",
     { started: 6 },
   ],
+  [
+    "a replica does not stop unasked for files that a global writer has only on another host",
+    "safe; file accept web /a=own host=h1; file accept web host=any; files h3 /srv/files; file accept db /c=/srv/files mode=global; wait 4; file script web /b=/srv/files:ro",
+    { refused: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -1,6 +1,7 @@
 // Finds the new mounts that would stop a replica for good: its data keeps it on one node, and their files are on another.
 
 import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { meetsConstraints } from "../constraint.ts";
 import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import {
@@ -12,7 +13,7 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
+import { findNodeOf, isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
@@ -68,7 +69,7 @@ export function listNewPaths(
     ]) {
       if (count >= questionsMax) break;
       const asked = byPath.get(path) ?? new Set();
-      const eligible = proposal.eligibleNodes(change.after);
+      const eligible = listSurveyed(change.after, path, proposal);
       // Only other nodes can tell that a share is missing on all of the eligible ones.
       const witnesses = isPinned(change.after) ? ready.slice(0, witnessesMax) : [];
       const nodes = new Set([...asked, ...eligible, ...witnesses]);
@@ -84,12 +85,20 @@ export function listNewPaths(
   return Array.from(byPath, ([path, nodes]) => ({ path, nodes: [...nodes] }));
 }
 
+/** Returns the nodes whose files can make a replica wait. A stack's home limits them only for its own paths. */
+function listSurveyed(spec: ServiceSpec, path: string, proposal: Proposal): readonly Node[] {
+  const home = findHomeOf(proposal.state, spec);
+  if (home === undefined || home.paths.includes(path) || !fitsOnOneNode(spec))
+    return [...proposal.eligibleNodes(spec)];
+  return proposal.state.find("node", { by: "all" }).filter((it) => meetsConstraints(spec.task, it));
+}
+
 function listGainedPaths(change: ProposedService, proposal: Proposal): readonly string[] {
   const { after, before } = change;
   const { state } = proposal;
   if (!protectsPlace(state, after) || !mountsOf(after).map(hostPathOf).some(isDataPath)) return [];
   return (before ? [before] : [...listPredecessors(change, proposal), ...listLike(after, proposal)])
-    .filter(({ spec }) => listLastingMounts(state, spec).length > 0)
+    .filter(({ spec }) => listLastingMounts(state, spec).length > 0 || findHomeOf(state, after))
     .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
     .filter(isDataPath);
 }
@@ -136,7 +145,9 @@ function listUnownedFiles(
 ): readonly string[] {
   const path = answers.find(({ files }) => files === "local")?.path;
   if (path === undefined) return [];
-  if (!fitsOnOneNode(spec) || findHomeOf(state, spec)?.paths.includes(path)) return [];
+  // Unless a constraint excludes the files, a replica waits for them.
+  const home = findHomeOf(state, spec);
+  if (!fitsOnOneNode(spec) || (home && (home.paths.includes(path) || !isPinned(spec)))) return [];
   const used = listDirectories(state).filter(
     (it) => isWithin(it.path, path) || isWithin(path, it.path),
   );
@@ -206,14 +217,20 @@ export function findDistantData(
       place: targetOf(mount),
       isOnlyRisk: true,
     } as const;
-    const distant = tied.flatMap(({ node, slot }) => {
+    const atHome = listHomeTies(after, mount, proposal);
+    const bound = atHome.length > 0 ? atHome : tied;
+    const distant = bound.flatMap(({ node, slot }) => {
       const hosts = listOtherHosts(after, { mount, node, slot }, proposal);
       if (hosts.length === 0) return [];
       const { hostname } = toHostName(node);
+      const provide = `${mount.readonly ? "copy" : "move"} the files to ${hostname}`;
       return {
         ...risk,
         reason: `${name}.${slot} would stay stopped: its data keeps it on ${hostname}, but ${describeSource(mount)} has files on ${nameSome(hosts)}`,
-        remedy: `first bring the replica there with 'swarmctl service move'${path ? `, or ${mount.readonly ? "copy" : "move"} the files to ${hostname}` : ""}`,
+        remedy:
+          atHome.length === 0
+            ? `first bring the replica there with 'swarmctl service move'${path ? `, or ${provide}` : ""}`
+            : `first ${provide}, which has the stack's relative paths`,
       };
     });
     const running = tied.filter(({ slot }) => slot <= countReplicas(after));
@@ -227,6 +244,18 @@ export function findDistantData(
     };
   });
   return [...paused, ...stranded];
+}
+
+/** A stack's home keeps a replica on its node even without data. The home's own paths are on no other node. */
+function listHomeTies(
+  spec: ServiceSpec,
+  mount: Mount,
+  proposal: Proposal,
+): readonly { readonly node: Node; readonly slot: number }[] {
+  const home = findHomeOf(proposal.state, spec);
+  if (home === undefined || ["", ...home.paths].includes(hostPathOf(mount))) return [];
+  const node = findNodeOf(proposal.state, home);
+  return node && proposal.eligibleNodes(spec).has(node) ? [{ node, slot: 1 }] : [];
 }
 
 export function stopsOnPausedNode(change: ProposedService, { state }: Proposal): boolean {
@@ -290,14 +319,16 @@ function listOtherHosts(
     return binding.place?.isRequired && binding.node && binding.node.id !== node.id
       ? [binding.place.hostname]
       : [];
-  const eligible = [...proposal.eligibleNodes(spec)];
+  const eligible = listSurveyed(spec, path, proposal);
   const answers = facts.pathAnswers?.filter((it) => it.path === path) ?? [];
   const own = answers.find(({ nodeId }) => nodeId === node.id)?.files;
   if (own === undefined) return [];
-  // A replica follows the path's writer, even if the path is still empty.
+  // A replica follows the path's writer, even if the path is still empty, unless that one is global.
+  const isOfGlobal = (name: string): boolean =>
+    state.find("service", { by: "name", name }).some((it) => isGlobal(it.spec));
   const writers = listDirectories(state, path)
     .filter((it) => it.isWritable && !isOnShare(it) && !isLeftOver(state, it))
-    .filter((it) => it.service !== spec.annotations.name);
+    .filter((it) => it.service !== spec.annotations.name && !isOfGlobal(it.service));
   if (writers.some(({ nodeId }) => nodeId === node.id)) return [];
   // A new writer waits for a choice between separate files.
   const isChoosy = binding.isWritable && fitsOnOneNode(spec);
