@@ -28,6 +28,26 @@ test.each([
     760319,
     "wait 1; safe; file accept db /a=./data /b=own method=dump roles=/b=scratch; file accept web /a=own method=dump; backup db; file yes db /a=spare:ro; wait 6; rejoin h1",
   ],
+  [
+    "a global task that stops before its start is reported leaves an old copy",
+    772672,
+    "wait 1; safe; files h3 /srv/data; file accept db /a=own mode=global; after 2 power-off h1; after 27 power-on h1; writing file no db order=start-first version=2; wait 3; rejoin h2; wait 6; flags accept db /c=./data; wait 6; file script db rollback; wait 1; write; wait 2; wait 1; writing flags yes db /a=none /c=own",
+  ],
+  [
+    "a service that gets an earlier name again does not return to that name's copy unasked",
+    771397,
+    "wait 1; flush; file accept db /c=own; file accept web /c=own image=store replicas=2; safe; file yes web /c=anonymous; backup db; restore script db first; file yes db rename=store; file accept store rename=db",
+  ],
+  [
+    "a canary's previous version keeps the data that an earlier name has written",
+    771070,
+    "wait 1; files h2 /srv/files; file accept db /a=own /b=./data:ro method=pause; safe; file script db rename=store; file accept store rename=db; file accept db canary=1 /a=/srv/files",
+  ],
+  [
+    "a consent lasts for a global task on a node that is being drained",
+    771828,
+    "wait 1; safe; file accept db /a=own /c=/srv/files image=store mode=global; file accept web /a=/srv/files /b=spare:ro method=pause replicas=2 host=h2; writing ctl accept node drain h2; file accept db /b=./media:ro",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 // The commands that save, replace and put back data, with the rules for their results.
 import type { Service } from "../../../packages/proto/gen/types.ts";
-import { findHoldReason } from "../../../packages/spec/src/releases/holds.ts";
+import { findHoldReason, hasCanaries } from "../../../packages/spec/src/releases/holds.ts";
 import { toArchive } from "../node/memory-programs.ts";
 import { keyOf, overlaps, type Sight, Violation } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
@@ -231,7 +231,7 @@ export class DataCommands {
     if (owner && (findHoldReason(owner) || (wasMounted && !this.#world.isSettled(owner))))
       return true;
     const isHeldOn = (it: Service) =>
-      findHoldReason(it) &&
+      (findHoldReason(it) || hasCanaries(it)) &&
       it.previousSpec?.task.container?.mounts.some((m) => m.source === source);
     if (source !== "" && this.#world.services.some(isHeldOn)) return true;
     // The files of a task that predates the switch pass to the kept volume of their path.

@@ -270,14 +270,14 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   /** Returns the running tasks, unless the service is being updated. */
   #listSettled({ id: serviceId, updateStatus }: Service): readonly Task[] {
-    // A global service's update completes without the tasks on paused nodes.
-    const isPaused = ({ nodeId }: Task) =>
-      this.view.get("node", nodeId)?.spec.availability === "PAUSE";
+    // A global service's update completes without the tasks on nodes that are paused, or still being drained.
+    const isActive = ({ nodeId }: Task) =>
+      this.view.get("node", nodeId)?.spec.availability === "ACTIVE";
     if (updateStatus !== undefined && !updateStatus.state.endsWith("COMPLETED")) return [];
     return this.view
       .find("task", { by: "service", serviceId })
       .filter((it) => it.desiredState === "RUNNING" && this.#containers.has(it.id))
-      .filter((it) => it.slot > 0 || !isPaused(it));
+      .filter((it) => it.slot > 0 || isActive(it));
   }
 
   /** Whether the replica runs, or its service has kept the mount writable. */
