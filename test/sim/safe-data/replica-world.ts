@@ -250,22 +250,27 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     return { ...all, ...Object.fromEntries(reviewed) };
   }
 
-  /** Does what ControlApi does before a review. A simulated node that has not answered at once never will. */
+  /** Does what ControlApi does before a review. */
   async #prepare(
     name: (typeof reviewedMethods)[number],
     request: CheckChangesRequest,
   ): Promise<void> {
     const changes = request.changes ?? [toAdmittedChange(name as AdmittedRpc, request)];
-    const unused = readIntent(request)?.isReviewed ? [] : listUnusedData(this.view, changes);
+    const intent = readIntent(request);
+    const unused = intent?.isReviewed ? [] : listUnusedData(this.view, changes);
+    this.silentNodeIds = await requestReports(this.linkToNodes(), unused);
+    const paths = intent?.isReviewed ? [] : listNewPaths(this.view, changes, { intent });
+    this.pathAnswers = await inspectPaths(this.linkToNodes(), paths);
+  }
+
+  /** A simulated node that has not answered at once never will. */
+  protected linkToNodes(): Parameters<typeof inspectPaths>[0] {
     const setTimer: Clock["setTimer"] = (_, fire) => {
       const timer = setImmediate(fire);
       return () => clearImmediate(timer);
     };
     const clock = { now: () => this.swarm.now, setTimer };
-    const callNode = new LeaderLink(this, () => false).connect();
-    this.silentNodeIds = await requestReports({ callNode, clock }, unused);
-    const paths = readIntent(request)?.isReviewed ? [] : listNewPaths(this.view, changes);
-    this.pathAnswers = await inspectPaths({ callNode, clock }, paths);
+    return { callNode: new LeaderLink(this, () => false).connect(), clock };
   }
 
   /** Returns the running tasks, unless the service is being updated. */

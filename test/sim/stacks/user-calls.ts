@@ -20,7 +20,9 @@ import { bindRpc } from "../../../packages/swarmd/src/shell/manager/api/serve-rp
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 
 /** The parts of a manager that a world adds to the Control API. */
-export type MoreApis = Partial<Pick<Apis, "repository">>;
+export type MoreApis = Partial<Pick<Apis, "repository">> & {
+  readonly nodes?: Pick<ControlApiOptions, "inspectPaths" | "requestReports">;
+};
 
 export function isServedForUsers(name: TableRpc, { repository }: MoreApis): boolean {
   const { kind, resource } = rpcTable[name];
@@ -33,7 +35,7 @@ export async function callAs(
   principal: UserPrincipal,
   name: TableRpc,
   request: object,
-  moreApis: MoreApis = {},
+  { nodes, ...moreApis }: MoreApis = {},
 ): Promise<unknown> {
   const view = () => swarm.view;
   const store: Pick<ControlApiOptions["store"], "readFresh" | "scratch" | "view" | "write"> = {
@@ -47,6 +49,7 @@ export async function callAs(
     store,
     inspectPaths: async () => [],
     requestReports: async () => [],
+    ...nodes,
     images: { findSignatures: async () => undefined },
     context: () => swarm.controlContext(),
   } as unknown as ControlApiOptions);

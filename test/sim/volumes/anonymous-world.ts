@@ -3,6 +3,10 @@
 import { expect } from "vitest";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import {
+  inspectPaths,
+  requestReports,
+} from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
 import { ReplicaWorld } from "../safe-data/replica-world.ts";
 
 export class AnonymousWorld extends ReplicaWorld {
@@ -11,6 +15,12 @@ export class AnonymousWorld extends ReplicaWorld {
 
   constructor() {
     super(1);
+    this.apis = {
+      nodes: {
+        inspectPaths: (paths) => inspectPaths(this.linkToNodes(), paths),
+        requestReports: (unused) => requestReports(this.linkToNodes(), unused),
+      },
+    };
     for (const host of this.hosts) {
       host.unwatch();
       host.node.imageVolumes.set("store-a", ["/a"]);

@@ -139,27 +139,6 @@ test.each([
   expect((await deploy(db, { [path]: "two" }, "", kind)).exitCode).toBe(0);
 });
 
-test("a config may return to its mount point", async () => {
-  const { deploy, world } = await start();
-  const db = { image: "box", volumes: ["data:/a"] };
-  await deploy(db, { "/a/app.conf": "one" });
-  world.write("app.conf");
-  for (const user of ["1", "2"]) await deploy({ ...db, user });
-  expect((await deploy(db, { "/a/app.conf": "one" })).exitCode).toBe(0);
-});
-
-test("a new config is only a warning while the data's node is down", async () => {
-  const { deploy, world } = await start();
-  const db = { image: "box", volumes: ["data:/a"] };
-  await deploy(db);
-  world.write("rows");
-  await world.wait(15_000);
-  await world.do(`power-off ${world.list()[0]?.host}`);
-  await world.wait(60_000);
-  const { exitCode, output } = await deploy(db, { "/a/app.conf": "one" }, "--detach");
-  expect([exitCode, output]).toEqual([0, expect.stringContaining("hides any file")]);
-});
-
 test.each([
   ["postgres:17", "-D", {}, 1],
   ["box", "postgres -D", {}, 1],

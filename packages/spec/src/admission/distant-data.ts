@@ -33,6 +33,7 @@ import {
 import { listProposedBindings, type OwnedData } from "./owned-data.ts";
 import { listLike, listPredecessors } from "./predecessors.ts";
 import {
+  type AdmissionFacts,
   type AdmittedChange,
   type PathAnswer,
   Proposal,
@@ -41,7 +42,7 @@ import {
 import type { DataChange } from "./risks.ts";
 import { replacesTasks } from "./task-rules.ts";
 
-/** Paths times nodes, for one request. A replica whose path is beyond the limit waits, as it does for a silent node. */
+/** Paths times nodes, for one request's new paths, and again for its covered ones. Beyond the limit, a node counts as silent. */
 const questionsMax = 5000;
 
 const witnessesMax = 10;
@@ -52,12 +53,34 @@ export interface NewPath {
   readonly nodes: readonly Node[];
 }
 
-/** Returns the paths that services with data gain or cover, or that may have several writers. The leader asks the nodes about them before it judges the change. */
+/**
+ * Returns the paths that services with data gain or cover, or that may have several writers. The leader asks the nodes about
+ * them before it judges the change. A deployer's request may have yet to be authorized, and only an admin may mount a host
+ * path, so it leads only to questions about the volumes that its own services have had.
+ */
 export function listNewPaths(
   state: SwarmState,
   changes: readonly AdmittedChange[],
+  facts: AdmissionFacts = {},
 ): readonly NewPath[] {
-  const proposal = new Proposal(state, changes, {});
+  const isAdmin = facts.stacks === undefined;
+  const byPath = isAdmin
+    ? groupHostPaths(new Proposal(state, changes, {}))
+    : new Map<string, Set<Node>>();
+  const proposal = new Proposal(state, changes, facts);
+  const covered = [...proposal.services.values()].flatMap((it) => listCoveredPaths(it, proposal));
+  let count = 0;
+  for (const { mount, nodes, path } of covered) {
+    if (count >= questionsMax) break;
+    if (!isAdmin && hostPathOf(mount) !== "") continue;
+    byPath.set(path, new Set([...(byPath.get(path) ?? []), ...nodes]));
+    count += nodes.length;
+  }
+  return Array.from(byPath, ([path, nodes]) => ({ path, nodes: [...nodes] }));
+}
+
+function groupHostPaths(proposal: Proposal): Map<string, Set<Node>> {
+  const { state } = proposal;
   const byPath = new Map<string, Set<Node>>();
   const ready = state.find("node", { by: "all" }).filter((it) => it.status.state === "READY");
   let count = 0;
@@ -76,13 +99,7 @@ export function listNewPaths(
       byPath.set(path, nodes);
       count += nodes.size - asked.size;
     }
-  const covered = [...proposal.services.values()].flatMap((it) => listCoveredPaths(it, proposal));
-  for (const { nodes, path } of covered) {
-    if (count >= questionsMax) break;
-    byPath.set(path, new Set([...(byPath.get(path) ?? []), ...nodes]));
-    count += nodes.length;
-  }
-  return Array.from(byPath, ([path, nodes]) => ({ path, nodes: [...nodes] }));
+  return byPath;
 }
 
 /** Returns the nodes whose files can make a replica wait. A stack's home limits them only for its own paths. */

@@ -3,7 +3,6 @@
 import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isEqual } from "../equal.ts";
-import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import {
   findHomeOf,
   fitsOnOneNode,
@@ -12,14 +11,14 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { addKeptMounts, isKeptMount, keptOriginOf, pathKeyOf } from "../local-data/kept-mounts.ts";
+import { isKeptMount, pathKeyOf } from "../local-data/kept-mounts.ts";
 import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { adviseOnChoice } from "../local-data/path-users.ts";
 import { protectsPlace, roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
-import { listCopies, meantBy } from "../local-data/volume-index.ts";
+import { meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
@@ -62,7 +61,7 @@ import {
   type OwnedData,
 } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
-import { createdAt, findMovedPath, listPredecessors } from "./predecessors.ts";
+import { createdAt, findMovedPath, listPredecessors, toReturn } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { maySplit } from "./unused-data.ts";
@@ -123,25 +122,6 @@ function compareWith(
   ];
   // Docker's users remove a service in order to start afresh.
   return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;
-}
-
-/**
- * A service that is removed and created again is the same one to its user. Its program brings its image's volumes back, but
- * one that only a hook has had may be new to the hook's version.
- */
-function toReturn(before: Service, change: ProposedService, state: SwarmState): ProposedService {
-  const [old, next] = [before.spec.task, change.after.task];
-  if (!hasReplicas(change.after) || programOf(old) !== programOf(next))
-    return { ...change, before };
-  const returns = (mount: Mount): boolean =>
-    old.container?.image === next.container?.image ||
-    before.spec.global !== undefined ||
-    listCopies(state, sourceOf(before.spec, mount, 1)).every(({ writer }) => writer !== "");
-  const paths = mountsOf(before.spec)
-    .filter((it) => keptOriginOf(it) === "image" && returns(it))
-    .map(({ target }) => target);
-  const after = { ...change.after, task: addKeptMounts(change.after, paths, () => false) };
-  return { ...change, before, after };
 }
 
 function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {

@@ -1,17 +1,27 @@
 // Finds the earlier services that a new service or container continues, under the same name or another.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Resource, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import type { Mount, Resource, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
+import { addKeptMounts, keptOriginOf } from "../local-data/kept-mounts.ts";
 import { unmountedRecords } from "../local-data/records.ts";
+import { listCopies } from "../local-data/volume-index.ts";
 import { listContainers } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
 import { parseJson } from "../records/json-fields.ts";
 import { stackRecords } from "../releases/stack-revisions.ts";
 import { stackOf } from "../stack/labels.ts";
-import { cacheByIdentity, findResources, groupByEach } from "../swarm-state.ts";
+import { cacheByIdentity, findResources, groupByEach, type SwarmState } from "../swarm-state.ts";
 import { toMs } from "../text/time.ts";
-import { isOnHost, listLastingMounts, mountsOf, storageOf, targetOf } from "./mounted-data.ts";
+import {
+  isOnHost,
+  listLastingMounts,
+  mountsOf,
+  sourceOf,
+  storageOf,
+  targetOf,
+} from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import { comparedServicesMax } from "./volume-rules.ts";
 
@@ -47,6 +57,29 @@ const cacheByChange = cacheByIdentity((proposal: Proposal) =>
     return [...new Set([...replaced, ...later, ...others, ...own.filter(isCurrent)])];
   }),
 );
+
+/**
+ * A service that is removed and created again is the same one to its user. Its program brings its image's volumes back, but
+ * one that only a hook has had may be new to the hook's version.
+ */
+export function toReturn(
+  before: Service,
+  change: ProposedService,
+  state: SwarmState,
+): ProposedService {
+  const [old, next] = [before.spec.task, change.after.task];
+  if (!hasReplicas(change.after) || programOf(old) !== programOf(next))
+    return { ...change, before };
+  const returns = (mount: Mount): boolean =>
+    old.container?.image === next.container?.image ||
+    before.spec.global !== undefined ||
+    listCopies(state, sourceOf(before.spec, mount, 1)).every(({ writer }) => writer !== "");
+  const paths = mountsOf(before.spec)
+    .filter((it) => keptOriginOf(it) === "image" && returns(it))
+    .map(({ target }) => target);
+  const after = { ...change.after, task: addKeptMounts(change.after, paths, () => false) };
+  return { ...change, before, after };
+}
 
 /** Once the rest of its stack has been deployed without it, a removed service's image alone identifies no successor. */
 function isPruned(service: Service, proposal: Proposal): boolean {

@@ -71,7 +71,7 @@ export interface PathAnswer {
   readonly path: string;
   readonly nodeId: string;
   readonly files: "empty" | "local" | "shared" | "unknown";
-  /** Unlike `files`, also tells a share with files from one without. */
+  /** Unlike `files`, also tells a share with files from one without, and ignores an empty file, such as an engine's mount point. */
   readonly hasFiles?: boolean | undefined;
   readonly identity?: string | undefined;
   readonly exportPath?: string | undefined;

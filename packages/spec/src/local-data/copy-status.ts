@@ -21,6 +21,8 @@ export type CopyStatus =
 export interface VolumeInspection {
   /** For the query `subpath`, only that part of the volume counts. Earlier releases ignore it. */
   readonly hasFiles: boolean;
+  /** Set if a path of the host, or the query `subpath`, is a regular file of length 0. Earlier releases do not say. */
+  readonly isEmptyFile?: boolean;
   /** For a directory of the host: whether it has nothing but empty directories and the entries of the query `ignore`. Earlier releases do not say. */
   readonly isBare?: boolean;
   /** For the query `size`: the disk usage. Earlier releases do not say. */

@@ -1,7 +1,14 @@
 // The records of a removed service's data keep the parts of its spec that concern data, so that its return can be compared
 // as an update is.
 
-import type { LastMounts, Mount, Service, TaskSpec } from "@swarmkit/proto/types";
+import type {
+  ConfigReference,
+  LastMounts,
+  Mount,
+  SecretReference,
+  Service,
+  TaskSpec,
+} from "@swarmkit/proto/types";
 import { currentKey, recoveryRecords } from "../backups/records.ts";
 import { listMembers } from "../pods/members.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
@@ -27,6 +34,14 @@ const keptLabels: readonly string[] = [
 /** Says that the record's settings include those of the server's configs. */
 export const filesReadMark = "CONFIGS=read";
 
+/** Says that the record has the targets of the service's configs and secrets. */
+const targetsMark = "TARGETS=listed";
+
+/** Whether the service is the record of an earlier release, which does not say where it has had configs and secrets. */
+export function lacksFileTargets({ meta, spec }: Service): boolean {
+  return meta.version.index === 0 && !spec.task.container?.env.includes(targetsMark);
+}
+
 export function formatRemovedService(state: SwarmState, { id, meta, spec }: Service): string {
   const { annotations, global, replicated, task } = spec;
   const sources = task.container?.mounts.map((it) => hostPathOf(it) || it.source) ?? [];
@@ -38,9 +53,15 @@ export function formatRemovedService(state: SwarmState, { id, meta, spec }: Serv
   const container = {
     image: task.container?.image,
     // One spelling stands for every server's setting.
-    env: [`PGDATA=${findStatedDirectory(task, task, files)}`, ...(files ? [filesReadMark] : [])],
+    env: [
+      `PGDATA=${findStatedDirectory(task, task, files)}`,
+      ...(files ? [filesReadMark] : []),
+      targetsMark,
+    ],
     args: isRedis(task) ? listRedisFileFlags(task, files) : undefined,
     mounts: task.container?.mounts.map(withoutSecrets),
+    configs: task.container?.configs.flatMap(toTarget),
+    secrets: task.container?.secrets.flatMap(toTarget),
   };
   const { constraints, maxReplicas } = task.placement ?? {};
   return JSON.stringify({
@@ -53,6 +74,10 @@ export function formatRemovedService(state: SwarmState, { id, meta, spec }: Serv
       replicated,
     },
   });
+}
+
+function toTarget({ file }: ConfigReference | SecretReference): readonly object[] {
+  return file ? [{ file: { name: file.name } }] : [];
 }
 
 /** Returns undefined unless configs have all of the settings, because a record must not quote a secret. */

@@ -221,7 +221,10 @@ test("the nodes are asked about a new path, except for a reviewed step or a depl
   const prepare = (updateService: typeof request, caller = localCaller) =>
     outcomeOf(api.write(succeed, {}, caller, { kind: "change", change: { updateService } }));
   await prepare(withIntent(request, { isReviewed: true }));
-  await prepare(request, { ...localCaller, principal: { kind: "user", role: "deployer" } });
+  await prepare(request, {
+    ...localCaller,
+    principal: { kind: "user", role: "deployer", stacks: [""] },
+  });
   expect(asked).toEqual([]);
   await prepare(request);
   expect(asked).toEqual(["/srv/new"]);

@@ -190,7 +190,7 @@ export class ControlApi {
     const { blobs, context, inspectPaths, requestReports, store } = this.#options;
     const unused = given.intent?.isReviewed ? [] : listUnusedData(store.view(), changes);
     const silentNodeIds = unused.length === 0 ? [] : await requestReports(unused);
-    const paths = skipsPaths ? [] : listNewPaths(store.view(), changes);
+    const paths = skipsPaths ? [] : listNewPaths(store.view(), changes, given);
     const pathAnswers = paths.length === 0 ? [] : await inspectPaths(paths);
     const known = { ...given, nowMs: context().now, pathAnswers, silentNodeIds };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
@@ -203,9 +203,9 @@ export class ControlApi {
     return { ...this.#options.context(), ...(need && (await this.#prepare(need))) };
   }
 
-  /** The write has yet to be authorized, and only an admin may mount a host path. */
   async #prepare(need: Need, user?: Principal): Promise<Prepared> {
     const { context, images, roots, secrets } = this.#options;
+    const stacks = isRestricted(user) ? user.stacks : undefined;
     switch (need.kind) {
       case "root":
         return { preparedRoot: await roots.prepare(need.request, context()) };
@@ -215,13 +215,14 @@ export class ControlApi {
         const signatures = findNeed(need.change);
         const { createService, restoreService, stageService, updateService } = need.change;
         const intent = readIntent(restoreService ?? {});
+        const own = readIntent(
+          createService ?? stageService ?? updateService ?? restoreService ?? {},
+        );
         const prepared = signatures && (await this.#prepare(signatures));
         const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
           [need.change],
-          { intent },
-          isRestricted(user) ||
-            readIntent(createService ?? stageService ?? updateService ?? restoreService ?? {})
-              ?.isReviewed,
+          { intent, stacks },
+          own?.isReviewed,
         );
         return { ...prepared, missingImages, pathAnswers, silentNodeIds };
       }
@@ -230,11 +231,10 @@ export class ControlApi {
         const steps: Prepared[] = [];
         for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
         const intent = readIntent(need.request);
-        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
-          changes,
-          { intent },
-          isRestricted(user) || intent?.isReviewed,
-        );
+        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(changes, {
+          intent,
+          stacks,
+        });
         return { steps, missingImages, pathAnswers, silentNodeIds };
       }
       case "driver":

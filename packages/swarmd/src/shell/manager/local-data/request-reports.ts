@@ -46,7 +46,7 @@ export async function inspectPaths(
       path,
       nodeId,
       files: classify(it),
-      hasFiles: it.hasFiles,
+      hasFiles: it.hasFiles && !it.isEmptyFile,
       identity: it.identity,
       exportPath: it.exportPath,
     }));

@@ -72,7 +72,8 @@ export async function inspectPath(disk: Disk, path: string): Promise<VolumeInspe
     if (error.code !== "ENOENT") throw error;
   });
   if (info === undefined) return { pathType: "missing", hasFiles: false, isModified: false };
-  if (!info.isDirectory()) return { pathType: "file", hasFiles: true, isModified: false };
+  const empty = info.isFile() && info.size === 0 && { isEmptyFile: true };
+  if (!info.isDirectory()) return { pathType: "file", hasFiles: true, isModified: false, ...empty };
   return {
     pathType: "directory",
     hasFiles: await hasFiles(disk, path),
@@ -88,13 +89,18 @@ export function findMountPoint(disk: Disk, real: string): string {
 }
 
 /** A container has made the links in a volume, so one counts as a file and is not followed. */
-export async function hasFilesAt(disk: Disk, volume: string, subpath: string): Promise<boolean> {
+export async function inspectSubpath(
+  disk: Disk,
+  volume: string,
+  subpath: string,
+): Promise<Pick<VolumeInspection, "hasFiles" | "isEmptyFile">> {
   let path = volume;
   for (const name of join("/", subpath).split("/").filter(Boolean)) {
     path = join(path, name);
-    if (await disk.readlink(path).catch(() => undefined)) return true;
+    if (await disk.readlink(path).catch(() => undefined)) return { hasFiles: true };
   }
-  return (await inspectPath(disk, path).catch(() => undefined))?.hasFiles === true;
+  const found = await inspectPath(disk, path).catch(() => undefined);
+  return { hasFiles: found?.hasFiles === true, ...(found?.isEmptyFile && { isEmptyFile: true }) };
 }
 
 const bareEntriesMax = 100;

@@ -17,9 +17,9 @@ import { activate } from "./activation.ts";
 import type { Bytes, Disk } from "./disk.ts";
 import {
   findMountPoint,
-  hasFilesAt,
   identifyDirectory,
   inspectPath,
+  inspectSubpath,
   isBareTree,
   isLocalPath,
   locateExport,
@@ -88,10 +88,10 @@ export const handlers: Handlers = {
       (await disk.isChangedSince(directory, markerInfo.mtimeMs, signal));
     const since = markerInfo && { supersededAt: Math.floor(markerInfo.mtimeMs) };
     const size = query.size && { bytes: await disk.measureUsage({ directory }, signal) };
-    const isFilled = await (query.subpath
-      ? hasFilesAt(disk, directory, query.subpath)
-      : hasFiles(disk, directory));
-    const inspection = { hasFiles: isFilled, isModified, ...since, ...size };
+    const files = query.subpath
+      ? await inspectSubpath(disk, directory, query.subpath)
+      : { hasFiles: await hasFiles(disk, directory) };
+    const inspection = { ...files, isModified, ...since, ...size };
     if (query.outer === undefined) return inspection;
     const nestedPaths = await volumes.listNestedPaths(query.outer, signal);
     return { ...inspection, nestedPaths, idShift: await volumes.idShift() };
