@@ -228,7 +228,7 @@ function listCowriters(
   const candidates = new Set(
     own
       .flatMap((source) => [`${source}/`, source, ...listParents(source)])
-      .flatMap((key) => proposal.findSpecs(listKeys, key).slice(0, comparedServicesMax)),
+      .flatMap((key) => proposal.findUnconfined(listKeys, key).slice(0, comparedServicesMax)),
   );
   return [...candidates]
     .filter((other) => other.annotations.name !== spec.annotations.name)
@@ -369,12 +369,12 @@ function judgeCowriter(
     becomesData ||
     becomesService;
   const isSameStack = stackOf({ spec: after }) === stackOf(other);
-  const warning = describeWarning(after, mount, other, { areRivals, isSameStack }, proposal);
+  const seen = proposal.sees(stackOf(other)) ? other.spec.annotations.name : undefined;
+  const warning = seen
+    ? describeWarning(after, mount, other, { areRivals, isSameStack }, proposal)
+    : undefined;
   const isInFile = proposal.isDeployment && isSameStack && !proposal.isOrphan(other.spec);
-  const [stored] = proposal.state.find("service", {
-    by: "name",
-    name: other.spec.annotations.name,
-  });
+  const [stored] = seen ? proposal.state.find("service", { by: "name", name: seen }) : [];
   const arrival = (isInFile && stored && findUnreleased(stored, proposal)) || partner;
   // Different programs that arrive in one file, or get new data in one, are meant to share.
   // A client without an intent sends a file in pieces.
@@ -391,7 +391,7 @@ function judgeCowriter(
   if (!isRisk && !(warning && (isAdded || proposal.isDeployment))) return undefined;
   const found = warning ?? {
     code: "second-writer",
-    reason: `service ${name} would write to ${describeSource(mount)} beside ${other.spec.annotations.name}, and two writers can corrupt the data`,
+    reason: `service ${name} would write to ${describeSource(mount)} beside ${seen ?? "a service outside the user's stacks"}, and two writers can corrupt the data`,
     remedy: `mount it read-only; ${adviseSharing(mount)}`,
     isOnlyRisk: true,
   };

@@ -119,6 +119,7 @@ export class Proposal {
   readonly #displaced: Service[] = [];
   readonly #eligible = new Map<string, ReadonlySet<Node>>();
   readonly #indexes = new Map<ListKeys, ReadonlyMap<string, readonly ServiceSpec[]>>();
+  readonly #wholeIndexes = new Map<ListKeys, ReadonlyMap<string, readonly ServiceSpec[]>>();
   #specs: readonly ServiceSpec[] | undefined;
   #unconfinedSpecs: readonly ServiceSpec[] | undefined;
   #orphans: readonly ServiceSpec[] | undefined;
@@ -162,6 +163,14 @@ export class Proposal {
   findSpecs(listKeys: ListKeys, key: string): readonly ServiceSpec[] {
     const index = this.#indexes.get(listKeys) ?? groupByEach(this.specs, listKeys);
     this.#indexes.set(listKeys, index);
+    return index.get(key) ?? [];
+  }
+
+  /** Like `findSpecs`, for `unconfinedSpecs`. */
+  findUnconfined(listKeys: ListKeys, key: string): readonly ServiceSpec[] {
+    if (this.facts.stacks === undefined) return this.findSpecs(listKeys, key);
+    const index = this.#wholeIndexes.get(listKeys) ?? groupByEach(this.unconfinedSpecs, listKeys);
+    this.#wholeIndexes.set(listKeys, index);
     return index.get(key) ?? [];
   }
 
