@@ -9,6 +9,7 @@ import { roleOf } from "../local-data/protection.ts";
 import { listCopies } from "../local-data/volume-index.ts";
 import { nameSome } from "../parse/index.ts";
 import { programOf } from "../pods/writers.ts";
+import { hasFeature } from "../policies/index.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -90,7 +91,9 @@ function findLack(
       ? having.includes(node)
       : writers.some((it) => proposal.eligibleNodes(it).has(node)) &&
         (!after.global || eligible.length <= writers.length);
-  const lacking = eligible.filter((it) => !mayHave(it) && isEmptyOn(it, mount, proposal));
+  const others = eligible.filter((it) => !mayHave(it));
+  const silent = having.length > 0 ? others.filter((it) => isSilent(it, mount, proposal)) : [];
+  const lacking = [...others.filter((it) => isEmptyOn(it, mount, proposal)), ...silent];
   if (lacking.length < (after.global ? 1 : Math.max(1, eligible.length))) return undefined;
   const who = nameSome([...new Set(writers.map((it) => it.annotations.name))]);
   const where = having.length > 0 ? nameSome(having.map(nodeName)) : `the node of ${who}`;
@@ -99,7 +102,7 @@ function findLack(
     kind: after.global || having.length === 0 ? "split" : "drop",
     code: hostPathOf(mount) ? "dropped-directory" : "dropped-volume",
     place: targetOf(mount),
-    reason: `${name} would lack what ${who} writes to ${describeSource(mount)}: the files are only on ${where}, and ${why}`,
+    reason: `${name} would lack what ${who} writes to ${describeSource(mount)}: the files are only on ${where}, and ${why}${silent.length > 0 ? `; the leader cannot look for a copy on ${nameSome(silent.map(nodeName))}` : ""}`,
     remedy: `to share them, ${after.global ? "run one replica" : "give the services the same constraints"} or use a network share${mount.readonly ? "" : ", but never for two database servers; to keep their data apart, give each its own"}`,
     isOnlyRisk: true,
   };
@@ -147,6 +150,13 @@ function isEmptyOn({ id }: Node, mount: Mount, { facts }: Proposal): boolean {
   const path = hostPathOf(mount);
   const answer = facts.pathAnswers?.find((it) => it.path === path && it.nodeId === id);
   return path === "" || answer?.files === "empty";
+}
+
+/** Whether the leader has asked about the path, and this node could have answered. */
+function isSilent(node: Node, mount: Mount, { facts }: Proposal): boolean {
+  const answers = facts.pathAnswers?.filter(({ path }) => path === hostPathOf(mount)) ?? [];
+  const hasAnswered = answers.some(({ nodeId }) => nodeId === node.id);
+  return answers.length > 0 && !hasAnswered && hasFeature(node, "host-paths");
 }
 
 /** Finds a reader that has been there first, and that a new writer of its data would leave without the files. */
