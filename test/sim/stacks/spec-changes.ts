@@ -108,6 +108,7 @@ export const policyChanges: Record<string, Change> = {
   "backup-command": "dump",
   "backup-exclude": "/media",
   "backup-keep": "1",
+  "backup-may-lag": "true",
   "backup-may-shrink": "true",
   "backup-method": "pause",
   "backup-timeout": "1h",

@@ -83,12 +83,6 @@ export function isRedis(task: TaskSpec): boolean {
   return /(^|\/)(redis|valkey)$/.test(programOf(task) ?? "");
 }
 
-/** Returns the last value of an option, or "". */
-export function findRedisFlag(task: TaskSpec, name: "port" | "requirepass"): string {
-  const pattern = new RegExp(`[\\s=]["']?--${name}\\s+["']?([^\\s"']+)`, "g");
-  return [...joinSettings(task).matchAll(pattern)].at(-1)?.[1] ?? "";
-}
-
 /** Whether the task is a Redis that writes its keys only now and then, so that its mount can lack them for up to an hour. */
 export function savesSnapshots(task: TaskSpec): boolean {
   if (!isRedis(task) || listRedisFileFlags(task)[0] === "--appendonly yes") return false;

@@ -112,6 +112,15 @@ export const backupMayShrinkPolicy: Policy<boolean> = definePolicy({
   modes: ["replicated"],
 });
 
+export const backupMayLagPolicy: Policy<boolean> = definePolicy({
+  name: "backup-may-lag",
+  title: "Backup May Lag",
+  summary: "back up Redis's last snapshot if it cannot be made to write a new one",
+  type: booleanType,
+  default: false,
+  modes: ["replicated"],
+});
+
 export const restoreCommandPolicy: Policy<string> = definePolicy({
   name: "restore-command",
   title: "Restore Command",
@@ -163,6 +172,7 @@ export const backupPolicies: readonly Policy[] = [
   backupExcludePolicy,
   backupRetentionPolicy,
   backupMayShrinkPolicy,
+  backupMayLagPolicy,
   restoreCommandPolicy,
   backupTimeoutPolicy,
   backupVerifyPolicy,

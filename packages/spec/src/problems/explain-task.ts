@@ -49,6 +49,7 @@ import { explainUpdate } from "./explain-update.ts";
 import { findLocalData, warnOfMove } from "./local-data.ts";
 import { placeOf } from "./predecessor.ts";
 import type { Reason } from "./reason.ts";
+import { adviseRefusedStop, describeRefusedStop } from "./refused-stop.ts";
 import { latestTask } from "./slot-task.ts";
 import { findPortProblems } from "./taken-ports.ts";
 
@@ -258,6 +259,8 @@ function explainSuccessor(task: Task, { siblings }: TaskFacts): readonly Reason[
 }
 
 function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
+  const refusal = describeRefusedStop(task);
+  if (refusal !== undefined) return { why: `it ${refusal}`, remedy: adviseRefusedStop(task) };
   const remedy = "no action is needed";
   if (service === undefined) return { why: "its service was removed", remedy };
   const node = nodes.find(({ id }) => id === task.nodeId);

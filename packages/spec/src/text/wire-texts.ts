@@ -27,6 +27,7 @@ export const wireTexts = {
   movesDatabase: define("the image's PGDATA {} has no database") as WireText,
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
+  keysUnsaved: define("keeps running, because Redis cannot save its keys: {}") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,
   proxyInvalid: define("^HTTPS_PROXY is invalid: {}") as WireText,

@@ -182,7 +182,7 @@ export async function checkExport(
     .filter((task) => listWrittenNames(task).includes(name))
     .map((task) => placeName(task, task.slot === 0));
   if (writers.length === 0) return omitted;
-  const reason = `volume ${name} is in use by ${nameSome(writers)}, so the archive may be inconsistent`;
+  const reason = `volume ${name} is in use by ${nameSome(writers)}, so the archive may be inconsistent, and lacks any data that is only in memory`;
   const remedy = "stop the service first, or use the application's own backup tool";
   return [...omitted, toWarning("volume-in-use", name, reason, remedy)];
 }

@@ -39,6 +39,7 @@ const harmless: readonly string[] = [
     "cron-zone",
   ],
   ...["backup", "backup-command", "backup-keep", "backup-may-shrink", "backup-method"],
+  "backup-may-lag",
   ...["backup-exclude", "backup-verify", "restore-command", "verify-command"],
 ];
 

@@ -49,7 +49,7 @@ export function keepVolumes(task: Task, imageTargets: readonly string[]): Task {
   return { ...task, spec: withMounts(spec, mounts) };
 }
 
-export function isScratch(task: Task, mount: Mount): boolean {
+export function isScratch(task: Task, mount: Pick<Mount, "target">): boolean {
   return roleOf({ annotations: toRoleAnnotations(task) }, mount) === "scratch";
 }
 

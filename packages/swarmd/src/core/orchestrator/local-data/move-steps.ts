@@ -4,6 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { findMount, tracksSlots } from "@swarmkit/spec/data-model";
 import { type MoveRecord, newMove } from "@swarmkit/spec/local-data";
+import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../../lib/time.ts";
 import { claimVolumes } from "../../local-data/claim-volumes.ts";
@@ -48,6 +49,8 @@ export function stepMove(world: MoveWorld, move: MoveRecord): MoveStep {
       return stopSource(world, move, members);
     case "stopping": {
       const users = [...members.flatMap(({ others }) => others), ...findSourceUsers(world, move)];
+      const [refusal] = users.flatMap((task) => describeRefusedStop(task) ?? []);
+      if (refusal !== undefined) return abort(world, members, `the task ${refusal}`);
       if (users.some((task) => mayRun(world.transaction, task))) return waits;
       return { changes: { phase: copiesVolumes(move) ? "syncing" : "synced" } };
     }

@@ -1,6 +1,7 @@
 import { isWanted } from "@swarmkit/spec";
 import { isFenced } from "@swarmkit/spec/fencing";
 import { stopMsMax } from "@swarmkit/spec/pods";
+import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
@@ -117,7 +118,7 @@ function findGiveUpTime(pending: PendingStart, view: ReadView): Millis {
   const waits = siblings
     .filter((other) => other.id !== pending.taskId && isStopping(view, other))
     .map((other) =>
-      mustConfirmStop(view, other)
+      mustConfirmStop(view, other) || describeRefusedStop(other)
         ? Number.POSITIVE_INFINITY
         : Math.max(predecessorWaitMsMin, stopMsMax(other) + stopMarginMs),
     );

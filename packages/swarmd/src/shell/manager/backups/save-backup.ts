@@ -1,11 +1,12 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 
 import { mkdir } from "node:fs/promises";
-import { planRedisSave } from "@swarmkit/spec/backups";
-import { copyOn, findLabels, protectsData, toData } from "@swarmkit/spec/data-model";
+import { backupMayLagPolicy } from "@swarmkit/spec/backups";
+import { copyOn, protectsData, toData } from "@swarmkit/spec/data-model";
 import { toRequestName } from "@swarmkit/spec/directories";
 import { serviceOfKeptVolume } from "@swarmkit/spec/kept-mounts";
 import { slotKey } from "@swarmkit/spec/local-data";
+import { readPolicy } from "@swarmkit/spec/policies";
 import { type Archive, type SlotSource, toArchivePath } from "../../../core/backups/backup-plan.ts";
 import { type BackupOutcome, findServiceOfKey } from "../../../core/backups/backup-status.ts";
 import {
@@ -37,6 +38,7 @@ import { isEqual } from "../../../core/lib/equal.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { changeDirectories, describeOtherDirectory } from "../../../core/records/directories.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { flushRedis } from "./flush-redis.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
 import { expireBackups } from "./remove-backups.ts";
 import type { SnapshotHead } from "./restic.ts";
@@ -257,16 +259,15 @@ export class BackupRun {
     }
   }
 
-  /** Returns why the files may lack what the server has in memory, or "". */
+  /** Returns a warning if the user has accepted files that lack what the server has in memory, or "". */
   async #flush({ task }: SlotSource): Promise<string> {
-    const view = this.#context.store.view();
-    const save = task && protectsData(view, findLabels(view, task)) && planRedisSave(task.spec);
-    if (!task || !save) return "";
-    const command = new TaskCommand(this.#context, task, save.words);
-    return command.load([Buffer.from(save.input)], "backup").then(
-      () => "",
-      (error: unknown) =>
-        `Redis has not written its latest keys (${command.errorOutput || messageOf(error)})`,
+    const problem = task ? await flushRedis(this.#context, task) : "";
+    const { isForced, key } = this.#job;
+    const service = findServiceOfKey(this.#context.store.view(), key);
+    if (problem === "" || isForced || (service && readPolicy(backupMayLagPolicy, service.spec)))
+      return problem;
+    throw new Error(
+      `${problem}; to back up its last snapshot instead, run 'swarmctl backup run --force ${key}', or set the label ${backupMayLagPolicy.label}=true`,
     );
   }
 

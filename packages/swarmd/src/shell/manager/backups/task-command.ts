@@ -23,11 +23,25 @@ export class TaskCommand {
   readonly #context: JobContext;
   readonly #task: Task;
   readonly #words: readonly string[];
+  readonly #env: readonly string[];
+  readonly #containerId: string | undefined;
   readonly #over = new AbortController();
   readonly #signal: AbortSignal;
   #errors = "";
+  /** Set once `load` has seen the command exit. */
+  exitCode: number | undefined;
 
-  constructor(context: JobContext, task: Task, words: readonly string[]) {
+  constructor(
+    context: JobContext,
+    task: Task,
+    words: readonly string[],
+    {
+      env = [],
+      containerId = task.status.container?.containerId,
+    }: { env?: readonly string[]; containerId?: string | undefined } = {},
+  ) {
+    this.#env = env;
+    this.#containerId = containerId;
     this.#context = context;
     this.#task = task;
     this.#words = words;
@@ -71,6 +85,7 @@ export class TaskCommand {
       const id = await this.#create(this.#words);
       for await (const _ of this.#start(id, send()));
       const { ExitCode: status } = await this.#ask<{ ExitCode: number | null }>(`/exec/${id}/json`);
+      this.exitCode = status ?? undefined;
       if (status === 126 || status === 127)
         throw this.#fail(kind, "was not found or cannot be run");
       if (status !== 0) throw this.#fail(kind, `exited with status ${status ?? "unknown"}`);
@@ -83,9 +98,14 @@ export class TaskCommand {
   }
 
   async #create(words: readonly string[]): Promise<string> {
-    const { containerId } = this.#task.status.container ?? {};
-    const content = { AttachStdin: true, AttachStdout: true, AttachStderr: true, Cmd: words };
-    return (await this.#ask<{ Id: string }>(`/containers/${containerId}/exec`, content)).Id;
+    const content = {
+      AttachStdin: true,
+      AttachStdout: true,
+      AttachStderr: true,
+      Cmd: words,
+      Env: this.#env,
+    };
+    return (await this.#ask<{ Id: string }>(`/containers/${this.#containerId}/exec`, content)).Id;
   }
 
   /** Yields the standard output, and keeps the end of the error output. */

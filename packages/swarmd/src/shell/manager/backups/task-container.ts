@@ -2,6 +2,7 @@
 
 import { splitFrames } from "@swarmkit/proto/engine-frames";
 import type { Task } from "@swarmkit/proto/types";
+import { type RunningProgram, toCommandLines } from "@swarmkit/spec/backups";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
@@ -33,6 +34,33 @@ export async function listTaskVolumes(
   });
   // `volumes_from` shows a volume in the later containers too.
   return all.filter((it) => it === all.find(({ volume }) => volume === it.volume));
+}
+
+/** Describes the task's running containers. `isData` selects among the paths of their writable mounts. */
+export async function listPrograms(
+  context: JobContext,
+  task: Task,
+  isData: (path: string) => boolean,
+): Promise<readonly (RunningProgram & { readonly id: string })[]> {
+  const read = async <T>(path: string): Promise<T> =>
+    JSON.parse(
+      String(await readBody(await get(context, task, path, context.signal), listBytesMax)),
+    );
+  type Listed = ListedContainer & { readonly Command?: string; readonly Image?: string };
+  const own = (await read<Listed[]>("/containers/json")).filter(
+    (it) => taskIdOfContainer(it) === task.id,
+  );
+  return await Promise.all(
+    own.map(async ({ Command: command = "", Id: id, Image: image = "", Mounts }) => {
+      const dataPaths = (Mounts ?? [])
+        .flatMap((it) => (it.RW ? it.Destination : []))
+        .filter(isData);
+      const top = await read<{ Processes?: string[][] }>(`/containers/${id}/top`).catch(
+        () => undefined,
+      );
+      return { id, image, command, dataPaths, processes: toCommandLines(top) };
+    }),
+  );
 }
 
 function listTaskMounts(

@@ -30,6 +30,9 @@ import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-i
 /** Removes a task's secrets, environment values and driver options from a text. Never rejects. */
 type TaskMask = (text: string) => Promise<string>;
 
+/** See `Controller.findUnsaved`. */
+export type FindUnsaved = (signal: AbortSignal) => Promise<readonly string[]> | undefined;
+
 /** `prepare` and `start` throw an `ExecutorError` if the task would not run on the right copies of its local volumes. */
 export interface VolumeGuard {
   /** Returns the task with the mounts that its containers get. `task` has no templates. */
@@ -43,7 +46,7 @@ export interface VolumeGuard {
   ): Promise<void>;
   start(task: Task, signal: AbortSignal): Promise<void>;
   /** Called for each running task, including one that an earlier process has started. */
-  watch(task: Task, exit: Promise<unknown>): void;
+  watch(task: Task, exit: Promise<unknown>, findUnsaved?: FindUnsaved): void;
   /**
    * Called whenever the task's containers may have stopped. A program can still write or delete files when it is told to
    * stop. The task's status waits for the result, which never rejects.
@@ -182,7 +185,7 @@ export class ControllerRunner {
     if (call === "update") return undefined;
     if (call === "wait") {
       const exit = controller.wait(signal);
-      volumes?.watch(task, exit);
+      volumes?.watch(task, exit, (own) => controller.findUnsaved?.(task, own));
       return await exit;
     }
     if (call === "awaitRecovery")
@@ -192,6 +195,7 @@ export class ControllerRunner {
       await volumes?.start(parsed, signal);
       signal.throwIfAborted();
     }
+    if (call === "shutdown" && controller.save) await controller.save(task, signal);
     if (call === "remove" && readKeepLabel(task) !== undefined) await volumes?.release(task.id);
     if (call === "restart") {
       if (!controller.restart || !dependencies) throw new Error("the task cannot be restarted");

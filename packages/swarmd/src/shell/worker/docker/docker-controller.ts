@@ -54,6 +54,7 @@ import { Pod } from "./pod.ts";
 import { findLinks } from "./pod-links.ts";
 import { clearProgress } from "./pod-progress.ts";
 import { toPortStatus } from "./ports.ts";
+import { RedisServers } from "./redis-servers.ts";
 import type { ReservedNames } from "./reserved-names.ts";
 import { checkNoRival } from "./rival-containers.ts";
 import type { StartCheck } from "./start-check.ts";
@@ -84,6 +85,7 @@ export class DockerController implements Controller {
   readonly #containers: ReadonlyMap<string, TaskContainer>;
   readonly #lifecycle: TaskContainer | Pod;
   readonly #fallback: EngineFallback;
+  readonly #servers: RedisServers;
   #task: Task;
   #watchdog: Watchdog | undefined;
   #hasUsedClient = false;
@@ -91,6 +93,7 @@ export class DockerController implements Controller {
   constructor(task: Task, options: DockerControllerOptions) {
     this.#task = task;
     this.#options = options;
+    this.#servers = new RedisServers(options);
     const [main, ...others] = listContainers(task.spec);
     this.#main = this.#toContainer(main);
     const containers = new Map([
@@ -152,7 +155,7 @@ export class DockerController implements Controller {
     try {
       await this.#whileRunning(this.#start(signal), signal);
     } catch (error) {
-      this.close();
+      this.#main.inspector.closeWatch();
       if (error instanceof StuckError)
         await Promise.allSettled([this.#fallback.stopProcesses(true, signal)]);
       throw error;
@@ -189,6 +192,14 @@ export class DockerController implements Controller {
     const exit = await this.#whileRunning(waiting, signal);
     if (exit !== undefined) removeFiles(this.#task);
     return exit;
+  }
+
+  findUnsaved(task: Task, signal: AbortSignal): Promise<readonly string[]> {
+    return this.#servers.findUnsaved(task, signal);
+  }
+
+  save(task: Task, signal: AbortSignal): Promise<void> {
+    return this.#servers.save(task, signal);
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {
@@ -235,6 +246,7 @@ export class DockerController implements Controller {
 
   close(): void {
     this.#main.inspector.closeWatch();
+    this.#servers.close();
   }
 
   async #writeFiles(

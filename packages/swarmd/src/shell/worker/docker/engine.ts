@@ -180,6 +180,10 @@ export class Engine {
     await this.#api.find({}, () => this.#api.short.getContainer(reference).rename({ name }));
   }
 
+  async listProcesses(id: string): Promise<{ Processes?: string[][] | null } | undefined> {
+    return await this.#api.find({}, () => this.#api.short.getContainer(id).top());
+  }
+
   async listChanges(id: string): Promise<readonly FileChange[]> {
     const changes = await this.#api.find({}, () => this.#api.short.getContainer(id).changes());
     // Without changes, the engine answers `null`, which dockerode turns into a buffer.

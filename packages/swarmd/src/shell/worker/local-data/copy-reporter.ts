@@ -44,6 +44,8 @@ export interface CopyReporterOptions {
   readonly directories: Pick<DirectoryGuard, "confirm" | "describe" | "include">;
   readonly lastMounts: Pick<LastMountsFile, "list">;
   readonly listImageVolumes: () => readonly ImageVolumes[];
+  /** The volumes and paths that are not reported as empty, because their data is in memory. */
+  readonly listUnsaved?: () => ReadonlySet<string>;
   readonly keeper?: Pick<VolumeKeeper, "update"> | undefined;
   readonly names?: NameKeeper | undefined;
   readonly hostname: () => string;
@@ -175,7 +177,10 @@ export class CopyReporter {
         .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
         .slice(0, reportedCopiesMax);
       const imageVolumes = this.#options.listImageVolumes();
-      const empty = [...paths.empty, ...copies.flatMap((it) => (it.isEmpty ? it.name : []))];
+      const unsaved = this.#options.listUnsaved?.();
+      const empty = [...paths.empty, ...copies.flatMap((it) => (it.isEmpty ? it.name : []))].filter(
+        (name) => !unsaved?.has(name),
+      );
       const request = { ...paths, hostname: hostname(), copies, empty, imageVolumes, stacks };
       this.#hasReportedEmpty ||= empty.length > 0;
       const response = await index.reportCopies({ ...request, lastMounts }).catch(unlessOld);

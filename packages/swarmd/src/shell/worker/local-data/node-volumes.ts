@@ -22,6 +22,7 @@ import { admitLinkedPaths } from "./linked-writers.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { MoveVolumes, sweepStaging } from "./staging-sweeper.ts";
 import { takeOverVolumes } from "./take-over.ts";
+import { UnsavedData } from "./unsaved-data.ts";
 import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
@@ -68,9 +69,11 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
   const anonymous = new AnonymousVolumes(volumes, options);
   const lastMounts = new LastMountsFile(volumes, options.log);
+  const unsaved = new UnsavedData(options.tasks);
   const reporter: CopyReporter = new CopyReporter({
     ...options,
     listImageVolumes: () => anonymous.listUnknown(),
+    listUnsaved: () => unsaved.list(),
     lastMounts,
     markers,
     directories,
@@ -81,7 +84,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
       checkFilled: (name) => anonymous.checkFilled(name),
     }),
     reporter,
-    guard: createGuard({ volumes, directories, anonymous, lastMounts, reporter }, options),
+    guard: createGuard({ volumes, directories, anonymous, lastMounts, reporter, unsaved }, options),
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();
     },
@@ -94,6 +97,7 @@ interface Parts {
   readonly anonymous: AnonymousVolumes;
   readonly lastMounts: LastMountsFile;
   readonly reporter: CopyReporter;
+  readonly unsaved: UnsavedData;
 }
 
 function writesData(task: Task): boolean {
@@ -101,7 +105,7 @@ function writesData(task: Task): boolean {
 }
 
 function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
-  const { anonymous, directories, lastMounts, reporter, volumes } = parts;
+  const { anonymous, directories, lastMounts, reporter, unsaved, volumes } = parts;
   const { clock } = options;
   const { markers } = volumes;
   const emptied = new EmptiedData(parts, options);
@@ -139,11 +143,15 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
         });
       await directories.noteStart(task);
     },
-    watch: (task, exit) => {
+    watch: (task, exit, findUnsaved) => {
       void directories.watch(task, exit);
       const watching = { clock, changed: () => lookAgain(task) };
       void anonymous.watch(task).then(() => {
         void lastMounts.note(anonymous.withKept(task));
+        if (findUnsaved)
+          void unsaved
+            .watch(anonymous.withKept(task), exit, findUnsaved)
+            .then((has) => has && reporter.changed());
         return markers.watch(anonymous.withKept(task), exit, watching);
       });
     },

@@ -1,0 +1,169 @@
+// Finds the Redis and Valkey servers of a protected task, and has them write their keys before a planned stop.
+
+import type { Task } from "@swarmkit/proto/types";
+import {
+  planRedisSave,
+  type RedisRequest,
+  type RedisSave,
+  type RunningProgram,
+  redisExit,
+  redisReached,
+  toCommandLines,
+} from "@swarmkit/spec/backups";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { isPod } from "@swarmkit/spec/pods";
+import { wireTexts } from "@swarmkit/spec/text";
+import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import { orAborted } from "../../base/or-aborted.ts";
+import { pause, waitAtMost } from "../../base/pause.ts";
+import { ExecutorError } from "../executor/port.ts";
+import { taskLabels } from "./container-config.ts";
+import type { Engine } from "./engine.ts";
+
+/** A server that takes longer to answer counts as unreachable. */
+const answerMsMax: Millis = 10_000;
+const saveMsMax: Millis = 30 * 60_000;
+/** A stop cannot be canceled, so it returns this often to learn of a removal. */
+const turnMsMax: Millis = 3000;
+/** Each attempt forks the server, and fills what is left of its disk. */
+const retryMs: Millis = 5000;
+/** An entry point can take minutes to start the server. */
+const lookDelaysMs: readonly Millis[] = [0, 1, 1, 2, 4, 8, 15, 30, 60, 180].map((it) => it * 1000);
+const outputCharactersMax = 500;
+
+interface Container extends RunningProgram {
+  readonly id: string;
+}
+
+export class RedisServers {
+  readonly #engine: Engine;
+  readonly #clock: Clock;
+  readonly #closing = new AbortController();
+  #saving: Promise<void> | undefined;
+  #isSaved = false;
+  #failure: { readonly why: string; readonly at: Millis } | undefined;
+
+  constructor({ clock, engine }: { readonly clock: Clock; readonly engine: Engine }) {
+    this.#engine = engine;
+    this.#clock = clock;
+  }
+
+  /** See `Controller.findUnsaved`. */
+  async findUnsaved(task: Task, signal: AbortSignal): Promise<readonly string[]> {
+    let wasUnreachable = false;
+    for (const delayMs of readKeepLabel(task) === undefined ? [] : lookDelaysMs) {
+      if (delayMs > 0) await pause(this.#clock, delayMs, signal);
+      if (signal.aborted) break;
+      const containers = await this.#list(task, signal).catch(() => undefined);
+      if (containers?.length === 0) break;
+      const paths: string[] = [];
+      const codes: (number | undefined)[] = [];
+      for (const container of containers ?? []) {
+        const plan = planRedisSave(container, "ask");
+        if (plan === undefined) continue;
+        const { code } = await this.#run(container, plan, signal).catch(() => ({ code: 1 }));
+        codes.push(code);
+        if (code !== redisExit.hasNoSnapshots) paths.push(...container.dataPaths);
+      }
+      if (codes.length === 0 || signal.aborted) continue;
+      // The server may not be listening yet.
+      if (paths.length === 0 || codes.includes(0) || wasUnreachable) return paths;
+      wasUnreachable = true;
+    }
+    return [];
+  }
+
+  /** See `Controller.save`. */
+  async save(task: Task, signal: AbortSignal): Promise<void> {
+    const { annotations, desiredState, status } = task;
+    if (readKeepLabel(task) === undefined || status.state !== "RUNNING" || this.#isSaved) return;
+    if (desiredState !== "SHUTDOWN" && desiredState !== "REMOVE") return;
+    // A lost task may have a successor already.
+    const mayWait = desiredState === "SHUTDOWN" && !(taskMarkers.lost in annotations.labels);
+    if (!mayWait && this.#failure !== undefined) return;
+    if (this.#failure === undefined || this.#clock.now() >= this.#failure.at + retryMs)
+      this.#saving ??= this.#saveAll(task, mayWait).finally(() => {
+        this.#saving = undefined;
+      });
+    if (this.#saving !== undefined) await waitAtMost(this.#clock, turnMsMax, this.#saving, signal);
+    signal.throwIfAborted();
+    if (this.#isSaved || !mayWait) return;
+    const why = this.#failure && wireTexts.keysUnsaved.format(this.#failure.why);
+    throw new ExecutorError("unavailable", why ?? "waiting for its data to be saved");
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  /** Never rejects. A server that has failed to save stays so while the engine cannot be asked. */
+  async #saveAll(task: Task, mayWait: boolean): Promise<void> {
+    const { signal } = this.#closing;
+    // A pod's other containers and its steps may still need the server.
+    const request: RedisRequest = isPod(task.spec) ? "save" : "stop";
+    let why: string | undefined;
+    try {
+      for (const container of await this.#list(task, signal)) {
+        // The stop signal reaches a server that is the only process, so a removal need not wait.
+        if (!mayWait && container.processes?.length === 1) continue;
+        const plan = planRedisSave(container, request);
+        const result = plan && (await this.#run(container, plan, signal));
+        if (result?.code === redisExit.failed) why ??= result.output;
+      }
+    } catch {
+      why ??= this.#failure?.why;
+    }
+    this.#isSaved = why === undefined;
+    this.#failure = why === undefined ? undefined : { why, at: this.#clock.now() };
+  }
+
+  /** Returns the running containers that have data mounts. */
+  async #list(task: Task, outer: AbortSignal): Promise<readonly Container[]> {
+    const signal = AbortSignal.any([outer, AbortSignal.timeout(turnMsMax)]);
+    const all = await this.#engine.listContainers([`${taskLabels.taskId}=${task.id}`], signal);
+    const containers: Container[] = [];
+    for (const { Command: command, Id: id, Image: image, Mounts, State } of all) {
+      const dataPaths = (Mounts ?? [])
+        .filter(({ RW, Type }) => RW && Type !== "tmpfs")
+        .map(({ Destination }) => Destination)
+        .filter((target) => !isScratch(task, { target }));
+      if (State !== "running" || dataPaths.length === 0) continue;
+      const top = await orAborted(this.#engine.listProcesses(id), signal).catch(() => undefined);
+      containers.push({ id, image, command, dataPaths, processes: toCommandLines(top) });
+    }
+    return containers;
+  }
+
+  async #run(
+    { id }: Container,
+    { env, words }: RedisSave,
+    outer: AbortSignal,
+  ): Promise<{ code: number | undefined; output: string }> {
+    const late = new AbortController();
+    const signal = AbortSignal.any([outer, late.signal]);
+    let text = "";
+    const collect = (data: Buffer): void => {
+      text = (text + data).slice(0, outputCharactersMax);
+    };
+    const now = this.#clock.now();
+    const timers = [
+      this.#clock.setTimer(now + answerMsMax, () => text.includes(redisReached) || late.abort()),
+      this.#clock.setTimer(now + saveMsMax, () => late.abort()),
+    ];
+    try {
+      const options = { Cmd: [...words], Env: [...env], AttachStdout: true, AttachStderr: true };
+      const exec = await this.#engine.createExec(id, options, signal);
+      await this.#engine.runExec(exec, collect, signal);
+      const code = (await this.#engine.findExec(exec, signal))?.ExitCode ?? undefined;
+      return { code, output: text.replace(redisReached, "").trim() };
+    } catch (error) {
+      if (!late.signal.aborted) throw error;
+      const code = text.includes(redisReached) ? redisExit.failed : redisExit.unreachable;
+      return { code, output: "BGSAVE has not finished; check the service's log, and its disk" };
+    } finally {
+      for (const cancel of timers) cancel();
+    }
+  }
+}
