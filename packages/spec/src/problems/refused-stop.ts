@@ -12,3 +12,7 @@ export function describeRefusedStop({ desiredState, status }: Task): string | un
 export function adviseRefusedStop({ serviceAnnotations: { name } }: Task): string {
   return `it is replaced as soon as it can save; to give up its latest keys, run 'swarmctl service scale ${name}=0'`;
 }
+
+export function explainRefusedStop(task: Task): string {
+  return `a task of ${task.serviceAnnotations.name} ${task.status.err}; ${adviseRefusedStop(task)}`;
+}

@@ -15,6 +15,7 @@ import type { Data } from "@swarmkit/spec/data-model";
 import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
 import { type HostName, toHostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
+import { describeRefusedStop, explainRefusedStop } from "@swarmkit/spec/problems";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
 import type { Catalog } from "../../../core/backups/catalog.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
@@ -396,6 +397,7 @@ export class RestoreRun {
     const { restore, service } = await this.#write((_, request) => request);
     await waitWhile(this.#context, (view) => {
       const user = findHeldTask(view, restore);
+      if (user && describeRefusedStop(user)) throw new Error(explainRefusedStop(user));
       return user && `task ${taskName(user)} has not stopped`;
     });
     if (this.#hasLoaded) await this.#checkStaged(restore.steps);
