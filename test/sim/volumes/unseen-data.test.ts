@@ -51,3 +51,25 @@ test.each([
   const { exitCode, stderr } = await deploy({ db, web });
   expect([exitCode, stderr.includes("drop:shop_web:/a")], stderr).toEqual([code, code === 1]);
 });
+
+test.each([
+  ["is lost before it reports its first file", 1],
+  ["has stopped the task without files", 0],
+])("a removed service whose node %s returns on another volume with %i", async (event, code) => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.deploy({ db: { image: "box", volumes: ["data:/a"] } });
+  await world.wait(8000);
+  if (event.startsWith("is lost")) {
+    world.write("rows");
+    await world.do(`power-off ${world.list()[0].host}`);
+  }
+  await world.ctl("stack rm --detach shop");
+  await world.wait(10_000);
+  const services = { db: { image: "box", volumes: ["two:/a"] } };
+  const { exitCode, stderr } = await world.run({
+    line: "stack deploy --resolve-image never --detach shop",
+    files: { "compose.yaml": JSON.stringify({ services, volumes: { two: {} } }) },
+  });
+  expect([exitCode, stderr.includes("drop:shop_db:/a")], stderr).toEqual([code, code === 1]);
+});

@@ -62,7 +62,8 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
     !isGone &&
     tasks.some((it) => isWanted(it) && it.nodeId === "") &&
     mayBeFreed(proposal, service);
-  const isRunning = !isGone && placed.some(mayBeRunning);
+  // A removed service's task can write its first files until its node reports that it has stopped.
+  const isRunning = placed.some(mayBeRunning);
   // Redis is certain to write its keys as it stops.
   const hasUnsaved = isRunning && isRedis(spec.task);
   const slots = new Set([
@@ -78,6 +79,7 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
       const isKnown = binding?.location ?? binding?.directory ?? binding?.place;
       const mayHaveFiles = isGone
         ? !(isOnHost(mount) || isTemplated(hostPathOf(mount))) ||
+          (isRunning && mounted.has(mount.source)) ||
           hasLeftFiles(state, spec, mount, spec.global ? 0 : slot)
         : binding === undefined || isKnown || mounted.has(mount.source);
       const isEmpty =
