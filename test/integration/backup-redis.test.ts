@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { planRedisSave, redisExit } from "../../packages/spec/src/backups/index.ts";
+import { planRedisSave, redisExit } from "../../packages/spec/src/backups/redis.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { freePort } from "../../scripts/lib/swarm/local-swarm.ts";
 

@@ -68,15 +68,6 @@ export {
   resticDownloadAdvice,
   selectCredentials,
 } from "./recovery-kit.ts";
-export {
-  planRedisSave,
-  type RedisRequest,
-  type RedisSave,
-  type RunningProgram,
-  redisExit,
-  redisReached,
-  toCommandLines,
-} from "./redis-save.ts";
 export type { HeldCopy, KeptData, RestoreStep, SlotHost } from "./restore-steps.ts";
 export { listFilled, listPossiblyKept, parseCopyKey, toCopyKey, toKept } from "./restore-steps.ts";
 export {

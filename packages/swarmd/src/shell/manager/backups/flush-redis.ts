@@ -1,9 +1,10 @@
 // Has the Redis and Valkey servers of a protected task write their keys before a backup reads its files.
 
 import type { Task } from "@swarmkit/proto/types";
-import { backupExcludePolicy, planRedisSave, redisExit } from "@swarmkit/spec/backups";
+import { backupExcludePolicy } from "@swarmkit/spec/backups";
 import { findLabels, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { planRedisSave, redisExit } from "@swarmkit/spec/redis";
 import { messageOf } from "../../base/message-of.ts";
 import type { JobContext } from "./job-context.ts";
 import { TaskCommand } from "./task-command.ts";

@@ -2,11 +2,11 @@
 
 import { splitFrames } from "@swarmkit/proto/engine-frames";
 import type { Task } from "@swarmkit/proto/types";
-import { type RunningProgram, toCommandLines } from "@swarmkit/spec/backups";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { type ListedContainer, taskIdOfContainer } from "@swarmkit/spec/local-data-operations";
 import { listContainers } from "@swarmkit/spec/pods";
+import { type RunningProgram, toCommandLines } from "@swarmkit/spec/redis";
 import type { TaskVolume } from "../../../core/backups/task-volumes.ts";
 import { toTarget } from "../../../core/container/keep-volumes.ts";
 import { maskOutput } from "../../../core/control/mask-output.ts";

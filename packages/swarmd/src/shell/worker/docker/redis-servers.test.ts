@@ -1,7 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Task } from "@swarmkit/proto/types";
-import { redisExit } from "@swarmkit/spec/backups";
 import { taskMarkers } from "@swarmkit/spec/labels";
+import { redisExit } from "@swarmkit/spec/redis";
 import { expect, test } from "vitest";
 import { systemClock } from "../../base/clock.ts";
 import { UnsavedData } from "../local-data/unsaved-data.ts";

@@ -1,6 +1,8 @@
 // Finds the Redis and Valkey servers of a protected task, and has them write their keys before a planned stop.
 
 import type { Task } from "@swarmkit/proto/types";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { isPod } from "@swarmkit/spec/pods";
 import {
   planRedisSave,
   type RedisRequest,
@@ -9,9 +11,7 @@ import {
   redisExit,
   redisReached,
   toCommandLines,
-} from "@swarmkit/spec/backups";
-import { taskMarkers } from "@swarmkit/spec/labels";
-import { isPod } from "@swarmkit/spec/pods";
+} from "@swarmkit/spec/redis";
 import { wireTexts } from "@swarmkit/spec/text";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import type { Millis } from "../../../core/lib/time.ts";

@@ -1,0 +1,10 @@
+// Has Redis and Valkey write their keys, for backups and for planned stops.
+export {
+  planRedisSave,
+  type RedisRequest,
+  type RedisSave,
+  type RunningProgram,
+  redisExit,
+  redisReached,
+  toCommandLines,
+} from "./redis-save.ts";
