@@ -58,6 +58,22 @@ test.each([
     "safe; file accept web /a=own host=h1; file accept web host=any; files h3 /srv/files; file accept db /c=/srv/files mode=global; wait 4; file script web /b=/srv/files:ro",
     { refused: 1 },
   ],
+  ...[
+    ["h1", "h2"],
+    ["h2", "h1"],
+    ["h3", "h1"],
+  ].flatMap(([own, other]) => [
+    [
+      `a reader joins a global writer that only ${own} runs, although ${other} has files too`,
+      `files ${other} /srv/photos; file accept db /a=/srv/photos mode=global host=${own}; safe; file script web /c=/srv/photos:ro`,
+      { refused: 0, started: 2 },
+    ],
+    [
+      `nor does one with data on ${other} read its files unasked in place of those on ${own}`,
+      `files ${other} /srv/photos; file accept db /a=/srv/photos mode=global host=${own}; safe; file accept web /a=own host=${other}; file accept web host=any; file script web /c=/srv/photos:ro`,
+      { refused: 1 },
+    ],
+  ]),
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

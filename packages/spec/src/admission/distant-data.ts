@@ -15,6 +15,7 @@ import {
 } from "../local-data/directories.ts";
 import { findNodeOf, isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
+import { listSoleWriters } from "../local-data/path-peers.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
 import { isGlobal } from "../service-mode.ts";
@@ -340,12 +341,13 @@ function listOtherHosts(
   const answers = facts.pathAnswers?.filter((it) => it.path === path) ?? [];
   const own = answers.find(({ nodeId }) => nodeId === node.id)?.files;
   if (own === undefined) return [];
-  // A replica follows the path's writer, even if the path is still empty, unless that one is global.
+  // A replica follows the path's writer, even if the path is still empty, unless that one runs on each node.
   const isOfGlobal = (name: string): boolean =>
     state.find("service", { by: "name", name }).some((it) => isGlobal(it.spec));
   const writers = listDirectories(state, path)
     .filter((it) => it.isWritable && !isOnShare(it) && !isLeftOver(state, it))
-    .filter((it) => it.service !== spec.annotations.name && !isOfGlobal(it.service));
+    .filter((it) => it.service !== spec.annotations.name && !isOfGlobal(it.service))
+    .concat(listSoleWriters(state, path).map(({ directory }) => directory));
   if (writers.some(({ nodeId }) => nodeId === node.id)) return [];
   // A new writer waits for a choice between separate files.
   const isChoosy = binding.isWritable && fitsOnOneNode(spec);

@@ -1,11 +1,18 @@
 // Finds the services that mount the same host path as a replica, or a path inside or around it.
 
 import type { Service } from "@swarmkit/proto/types";
+import { meetsConstraints } from "../constraint.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
-import { type DirectoryRecord, isDataPath, isOnShare, isWithin } from "./directories.ts";
+import {
+  type DirectoryRecord,
+  isDataPath,
+  isOnShare,
+  isWithin,
+  listParents,
+} from "./directories.ts";
 import { listDirectories } from "./directory-locator.ts";
 import { findRole } from "./roles.ts";
 import { slotOfService } from "./volume-mounts.ts";
@@ -37,6 +44,29 @@ export function listPathPeers(
       (isWithin(name, mount.name) || isWithin(mount.name, name)) &&
       findRole(state, slotOfService(service, 1), mount) !== "scratch",
   );
+}
+
+export interface SoleWriter {
+  readonly serviceId: string;
+  readonly directory: DirectoryRecord;
+}
+
+/** Returns the global writers at or around the path whose constraints leave them one node. A replica joins them there. */
+export function listSoleWriters(state: SwarmState, path: string): readonly SoleWriter[] {
+  const written = [path, ...listParents(path)]
+    .flatMap((it) => listDirectories(state, it))
+    .filter((it) => it.isWritable && !isOnShare(it));
+  return written.flatMap((directory) => {
+    const [service] = state.find("service", { by: "name", name: directory.service });
+    if (!service?.spec.global || !service.spec.task.placement?.constraints.length) return [];
+    const user = slotOfService(service, 0);
+    const mount = listMounted(user).find((it) => it.name === directory.path && it.isWritable);
+    if (mount === undefined || findRole(state, user, mount) === "scratch") return [];
+    const [node, other] = state
+      .find("node", { by: "all" })
+      .filter((it) => meetsConstraints(user.spec, it));
+    return node?.id === directory.nodeId && !other ? { serviceId: service.id, directory } : [];
+  });
 }
 
 /** Returns where the path's writers, and those inside or around it, have their directories. */

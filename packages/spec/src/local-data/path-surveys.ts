@@ -31,7 +31,7 @@ import {
   listDirectories,
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
-import { listPathPeers, listWritten } from "./path-peers.ts";
+import { listPathPeers, listSoleWriters, listWritten } from "./path-peers.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -259,7 +259,8 @@ function findOwnCopy(state: SwarmState, task: VolumeUser, binding: Binding): Nod
   const isWritten = listDataOn(state, binding.directory?.nodeId ?? node.id).directories.some(
     (it) => it.isWritable && (isWithin(it.path, binding.name) || isWithin(binding.name, it.path)),
   );
-  if (!isWritten && listPathPeers(state, binding).length === 0) return undefined;
+  const peers = [...listPathPeers(state, binding), ...listSoleWriters(state, binding.name)];
+  if (!isWritten && peers.length === 0) return undefined;
   const { hostname } = toHostName(node);
   const hasMoved = [binding.name, ...listParents(binding.name)]
     .flatMap((path) => listDirectories(state, path))
@@ -302,7 +303,11 @@ interface PathUser {
 /** Returns where the path's other users are: by their records, and by their tasks, which may not have started yet. */
 function listUsers(state: SwarmState, task: Task, binding: Binding): readonly PathUser[] {
   const isOwnSlot = (it: Task): boolean => it.serviceId === task.serviceId && it.slot === task.slot;
-  return listPathPeers(state, binding).flatMap(({ mount: { isWritable, name }, service }) => {
+  const globals = listSoleWriters(state, binding.name).map(
+    ({ directory: { nodeId, path }, serviceId }) => ({ serviceId, nodeId, path, isWritable: true }),
+  );
+  const peers = listPathPeers(state, binding).flatMap(({ mount, service }) => {
+    const { isWritable, name } = mount;
     const recorded = listDirectories(state, name)
       .filter((it) => it.service === service.spec.annotations.name && it.isWritable)
       .filter((it) => !isOnShare(it) && !(it.isUnused && service.id === task.serviceId))
@@ -321,6 +326,7 @@ function listUsers(state: SwarmState, task: Task, binding: Binding): readonly Pa
       isWritable,
     }));
   });
+  return [...peers, ...globals];
 }
 
 /**
