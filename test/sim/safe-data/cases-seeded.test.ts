@@ -48,6 +48,11 @@ test.each([
     771828,
     "wait 1; safe; file accept db /a=own /c=/srv/files image=store mode=global; file accept web /a=/srv/files /b=spare:ro method=pause replicas=2 host=h2; writing ctl accept node drain h2; file accept db /b=./media:ro",
   ],
+  [
+    "a reader follows a writer that leaves its scratch space",
+    784369,
+    "wait 1; safe; file accept db /a=spare:ro /b=own:ro; file accept web /a=own /c=part:ro method=dump roles=/a=scratch; rejoin h1",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

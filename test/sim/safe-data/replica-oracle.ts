@@ -1,6 +1,8 @@
 // Judges what replicas see. It imports nothing from the product, and knows only the files that each replica has written or
 // read at each container path, and what the user has consented to. Each write is a file with a name of its own.
 
+import { Violation } from "./violation.ts";
+
 export interface Disks {
   readonly hosts: readonly string[];
   /** Returns the writes in a volume, or at or below a path. */
@@ -56,15 +58,6 @@ interface Doubt {
 
 export type RoleOf = (service: string, path: string) => string | undefined;
 
-export class Violation extends Error {
-  readonly rule: string;
-
-  constructor(rule: string, message: string) {
-    super(`${rule}: ${message}`);
-    this.rule = rule;
-  }
-}
-
 export const slotsMax = 3;
 
 export class ReplicaOracle {
@@ -88,6 +81,8 @@ export class ReplicaOracle {
   readonly #followers = new Set<string>();
   /** `REPLICA:PATH` for each mount that has ever been marked as scratch. */
   readonly #formerScratch = new Set<string>();
+  /** By write, the mark of the mount through which it was made. */
+  readonly #writeRoles = new Map<string, string | undefined>();
   readonly #doubts: Doubt[] = [];
   /** The writes that were made while the last change was under way. */
   #concurrent: readonly string[] = [];
@@ -175,8 +170,10 @@ export class ReplicaOracle {
 
   /** Lets the container write to the paths that `wants` selects. */
   write(container: Container, wants: (path: string) => boolean): void {
-    for (const { isWritable, location, path } of container.mounts)
-      if (isWritable && wants(path)) this.#disks.write(container.host, location);
+    const { host, mounts, service } = container;
+    for (const { isWritable, location, path } of mounts)
+      if (isWritable && wants(path))
+        this.#writeRoles.set(this.#disks.write(host, location), this.#roleOf(service, path));
     this.#look(container);
   }
 
@@ -375,7 +372,10 @@ export class ReplicaOracle {
   }
 
   #compare(before: Sight, after: Sight | undefined): void {
-    const lost = before.writes.filter((write) => !after?.writes.includes(write));
+    // A reader has no claim to files that are disposable to all of their writers.
+    const isDisposable = (it: string) =>
+      !before.isWritable && this.#writeRoles.get(it) === "scratch" && !this.#kept.has(it);
+    const lost = before.writes.filter((it) => !after?.writes.includes(it) && !isDisposable(it));
     if (lost.length === 0) return;
     const isRemounted = after?.source !== before.source;
     // The mark may be gone by the time that its change reaches the replica.

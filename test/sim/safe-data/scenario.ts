@@ -19,9 +19,10 @@ import { sharePath } from "../volumes/task-mounts.ts";
 import { imageVolume, readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { keepData, recover } from "./recovery.ts";
-import { overlaps, type Sight, Violation } from "./replica-oracle.ts";
+import { overlaps, type Sight } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
 import { type Manner, User } from "./user.ts";
+import { Violation } from "./violation.ts";
 
 export class Scenario {
   readonly world: ReplicaWorld;

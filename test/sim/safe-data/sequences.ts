@@ -2,8 +2,9 @@
 import { Random } from "../engine/random.ts";
 import { hostNames } from "../volumes/stack-steps.ts";
 import { localPaths, sources, stack } from "./changes.ts";
-import { slotsMax, type Violation } from "./replica-oracle.ts";
+import { slotsMax } from "./replica-oracle.ts";
 import { fullName, Scenario } from "./scenario.ts";
+import type { Violation } from "./violation.ts";
 
 export interface Sequence {
   readonly seed: number;

@@ -13,8 +13,8 @@ import type { Command } from "../stacks/deploy-world.ts";
 import { addressOf } from "../volumes/stack-steps.ts";
 import { projectDirs } from "../volumes/task-mounts.ts";
 import { type Change, checkoutHost, editSpec, stack, toComposeFile } from "./changes.ts";
-import { Violation } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
+import { Violation } from "./violation.ts";
 
 /** `script` has no terminal, and `accept` then repeats the command with the flags that it prints. The others are answers. */
 export const manners = ["script", "accept", "yes", "no"] as const;
