@@ -74,6 +74,11 @@ test.each([
       { refused: 1 },
     ],
   ]),
+  [
+    "readers around a global writer's directory may each have their node's files",
+    "safe; file accept db /a=/srv/files/sub mode=global; flags accept solo /a=/srv/files:ro; flags script solo replicas=3",
+    { refused: 0, started: 6 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

@@ -1,6 +1,5 @@
 // Judges what replicas see. It imports nothing from the product, and knows only the files that each replica has written or
 // read at each container path, and what the user has consented to. Each write is a file with a name of its own.
-
 import { Violation } from "./violation.ts";
 
 export interface Disks {
@@ -419,6 +418,9 @@ export class ReplicaOracle {
     // Of users that constraints keep apart, one inside the path will do too.
     const isInner = (it: Sight) => it.isPinned && it.host === host && isBelow(it.source, source);
     if (used.every((it) => it.isPinned) && this.sights.some(isInner)) return;
+    // Each node has separate data inside a path whose only writer is global.
+    const isRead = [mount, ...used].every((it) => !it.isWritable);
+    if (isRead && this.sights.some((it) => it.isGlobal && it.isWritable && isInner(it))) return;
     const whose = used.length > 0 ? "its other users have" : "another host has";
     const message = `${replica}:${path} starts on ${host} without the files that ${whose} in ${source}`;
     this.#doubt({ rule: "same data", keys: [keyOf({ replica, path })], message });
