@@ -5,6 +5,10 @@ import { AnonymousWorld } from "./anonymous-world.ts";
 const data = "/var/lib/postgresql/data";
 const pgdata = (path: string) => ({ environment: { PGDATA: path } });
 const aof = (more = "") => ({ command: `--appendonly yes ${more}` });
+const byVariable = (AOF: string) => ({
+  command: ["sh", "-c", "exec redis-server --appendonly $$AOF"],
+  environment: { AOF },
+});
 
 test.each([
   ["postgres", data, {}, pgdata(`${data}/pgdata`), 1],
@@ -28,7 +32,11 @@ test.each([
   ["redis:7", "/data", aof("--appenddirname log"), aof(), 1],
   ["redis:7", "/data", aof(), aof("--dbfilename app.rdb --appenddirname appendonlydir"), 0],
   ["redis:7", "/data", {}, { command: "--appendonly no --appendfilename app.aof" }, 0],
-  ["shop", "/data", {}, aof(), 0],
+  ["derived", "/data", {}, aof(), 1],
+  ["derived", "/data", {}, { command: "redis-server --dir /data/db" }, 1],
+  ["redis:7", "/data", byVariable("no"), byVariable("yes"), 1],
+  ["redis:7", "/data", aof(), byVariable("yes"), 0],
+  ["shop", "/data", {}, { command: "wait-for redis-server 1", working_dir: "/app" }, 0],
   ["shop", "/data", {}, { working_dir: "/app" }, 0],
 ])("%s at %s, changed from %j to %j, exits with %i", async (image, path, old, next, exitCode) => {
   for (const lines of [[], ["stack rm shop"]]) {
@@ -105,3 +113,25 @@ test.each([{}, { mode: "global" }])(
     ]);
   },
 );
+
+test.each([
+  [["PGDATA=/home/pg"], "", "", false],
+  [["PG_MAJOR=17"], "-e PGDATA=/home/pg", "-c fsync=on", false],
+  [["PG_MAJOR=17"], "-e PGDATA=/pg/data", "", true],
+  [["PG_MAJOR=17"], "-e PGDATA=/dev/shm/pg", "", true],
+  [["PGDATA=/home/pg"], "--mount-role /home/pg=scratch", "", true],
+  [["PGDATA=/home/pg"], "", "pg_receivewal", true],
+  [[], "-e PGDATA=/home/pg", "", true],
+])("whether an image with %j, %j and %j starts on /pg is %s", async (env, flags, args, runs) => {
+  const world = new AnonymousWorld();
+  for (const { node } of world.hosts) node.imageEnv.set("server", env);
+  await world.ctl(
+    "cluster update --defaults safe",
+    `service create -d --name db --volume data:/pg ${flags} server ${args}`
+      .replace(/ +/g, " ")
+      .trim(),
+  );
+  await world.wait(10_000);
+  expect(world.list().length > 0).toBe(runs);
+  expect((await world.run({ line: "task why db" })).stdout.includes("is in no mount")).toBe(!runs);
+});

@@ -50,7 +50,15 @@ export function listRedisFileFlags(
 
 function joinSettings(task: TaskSpec): string {
   const { args = [], command = [], env = [] } = listMembers(task)[0].spec.container ?? {};
-  return ["", ...env, ...command, ...args].join(" ");
+  // A shell's command can take a setting from a variable.
+  const expand = (word: string): string =>
+    word.replace(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, (whole, bare, braced, fallback) => {
+      const prefix = `${bare ?? braced}=`;
+      return (
+        env.findLast((it) => it.startsWith(prefix))?.slice(prefix.length) || (fallback ?? whole)
+      );
+    });
+  return ["", ...env, ...[...command, ...args].map(expand)].join(" ");
 }
 
 /** Returns the directories of the SQL servers' official images. Since PostgreSQL 18, that is named after the major version. */
@@ -79,8 +87,14 @@ function mayBePostgres(task: TaskSpec): boolean {
   return hasTraits && /^(-|\S+\.sh\s)/.test(line);
 }
 
+/** An image that is derived from the official one shows by its command. */
 export function isRedis(task: TaskSpec): boolean {
-  return /(^|\/)(redis|valkey)$/.test(programOf(task) ?? "");
+  const { args = [], command = [] } = listMembers(task)[0].spec.container ?? {};
+  const server = /(^|-c |exec |[;&] *)(\S*\/)?(redis|valkey)-server( |$)|(^| )--appendonly /;
+  return (
+    /(^|\/)(redis|valkey)$/.test(programOf(task) ?? "") ||
+    server.test([...command, ...args].join(" "))
+  );
 }
 
 /** Whether the task is a Redis that writes its keys only now and then, so that its mount can lack them for up to an hour. */

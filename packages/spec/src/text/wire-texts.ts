@@ -24,6 +24,7 @@ export const wireTexts = {
   volumeInUse: define("volume {} is in use by container {}") as WireText,
   displacesFiles: define("the image's new VOLUME {} starts empty") as WireText,
   takeoverFailed: define("cannot get the files of the anonymous volume {}: {}") as WireText,
+  losesDatabase: define("PGDATA {} is in no mount") as WireText,
   movesDatabase: define("the image's PGDATA {} has no database") as WireText,
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,

@@ -1,10 +1,11 @@
 // PostgreSQL creates an empty database if an image's ENV gives it another PGDATA. The leader sees only the spec's
-// settings, so the node looks at the files, which needs no memory of the earlier image.
+// settings, so the node looks at the files, which needs no memory of the earlier image. Only the node knows an image's
+// volumes too, and so whether any mount has the database.
 
 import { join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { findStatedDirectory } from "@swarmkit/spec/data-model";
-import { isWithin } from "@swarmkit/spec/directories";
+import { isWithin, listParents } from "@swarmkit/spec/directories";
 import { pathKeyOf } from "@swarmkit/spec/kept-mounts";
 import { wireTexts } from "@swarmkit/spec/text";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
@@ -30,14 +31,19 @@ export async function admitDatabase(
   if (readKeepLabel(task) === undefined || task.jobIteration !== undefined) return;
   // The images for `pg_upgrade` take PGDATAOLD and PGDATANEW.
   const isStated = env.some((it) => /^PGDATA(OLD|NEW)?=/.test(it));
-  if (mounts.length === 0 || isStated || findStatedDirectory(task.spec) !== "") return;
-  const setting = (await readEnv()).findLast((it) => it.startsWith("PGDATA=/"));
+  if (mounts.length === 0) return;
+  const all = [...(await readEnv()), ...env];
+  const setting = all.findLast((it) => it.startsWith("PGDATA=/"));
   if (setting === undefined) return;
   const path = pathKeyOf(setting.slice("PGDATA=".length));
   const [mount] = mounts
     .filter((it) => isWithin(path, pathKeyOf(it.target)))
     .sort((left, right) => pathKeyOf(right.target).length - pathKeyOf(left.target).length);
-  if (mount === undefined || mount.readonly || isScratch(task, mount)) return;
+  // Other programs can get the variable from a shared file.
+  const isPostgres = !isStated || all.some((it) => /^PG_(MAJOR|VERSION)=/.test(it));
+  if (mount === undefined) return isPostgres ? checkUnmounted(task, path) : undefined;
+  if (isStated || findStatedDirectory(task.spec) !== "") return;
+  if (mount.readonly || isScratch(task, mount)) return;
   const files = await locateFiles(volumes, mount, signal);
   if (files === undefined) return;
   const target = pathKeyOf(mount.target);
@@ -48,6 +54,21 @@ export async function admitDatabase(
   throw new ExecutorError(
     "rejected",
     `${wireTexts.movesDatabase.format(path)}, but ${mount.source} has one at ${old}; to keep it, use the previous image, or set PGDATA=${old} in the service's environment if the major version is the same; to start with an empty database, or if the image upgrades the old one, set PGDATA=${path}`,
+  );
+}
+
+/** A service that mounts data means to keep its database, unless it runs another program, or the path is temporary. */
+function checkUnmounted(task: Task, path: string): void {
+  const { args = [], command = [], mounts = [] } = task.spec.container ?? {};
+  const [program = "postgres"] = [...command, ...args];
+  const isServer = /^-|(^|\/)postgres$/.test(program);
+  const isUsed = [path, ""].includes(findStatedDirectory(task.spec));
+  if (!isServer || !isUsed || /^\/(dev\/shm|run|tmp|var\/tmp)(\/|$)/.test(path)) return;
+  if ([path, ...listParents(path)].some((target) => isScratch(task, { target }))) return;
+  if (mounts.every((it) => it.readonly || it.type === "TMPFS" || isScratch(task, it))) return;
+  throw new ExecutorError(
+    "rejected",
+    `${wireTexts.losesDatabase.format(path)}, so the database would end with its task; mount a volume at that path, or mark it as scratch if the database is disposable`,
   );
 }
 
