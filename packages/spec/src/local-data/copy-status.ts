@@ -27,8 +27,10 @@ export interface VolumeInspection {
   readonly isBare?: boolean;
   /** For the query `size`: the disk usage. Earlier releases do not say. */
   readonly bytes?: number;
-  /** For a path of the host and the query `count`: its regular files, and the sum of their lengths. Earlier releases do not say. */
-  readonly counted?: { readonly files: number; readonly bytes: number } | undefined;
+  /** For a path of the host and the query `count`: its regular files, the sum of their lengths, and their latest mtime in whole seconds. Earlier releases do not say. */
+  readonly counted?:
+    | { readonly files: number; readonly bytes: number; readonly modifiedAt?: number }
+    | undefined;
   /** For a directory of the host: the free space on its file system. Earlier releases do not say. */
   readonly freeBytes?: number | undefined;
   /** For a path of the host: whether its file system is mounted read-only. Earlier releases do not say. */

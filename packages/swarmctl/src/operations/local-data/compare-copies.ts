@@ -1,6 +1,7 @@
 // Notices that a directory which the user has copied is incomplete, as after an interrupted copy.
 
 import type { Node } from "@swarmkit/proto/types";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { listGivenUpPaths } from "@swarmkit/spec/local-data-operations";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -13,7 +14,7 @@ export interface HostPath {
 }
 
 export interface Comparison {
-  /** Says what the copy lacks. Empty if it lacks no file and no byte. */
+  /** Says what the copy lacks. Empty if it lacks no file, no byte and no later change. */
   readonly shortage: string;
   readonly isEqual: boolean;
 }
@@ -25,19 +26,27 @@ export async function compareCopy(
   copied: HostPath,
 ): Promise<Comparison | undefined> {
   const [whole, copy] = await Promise.all(
-    [original, copied].map(
-      async ({ node, path }) => (await inspectPath(context, node, path, { count: true }))?.counted,
-    ),
+    [original, copied].map(async ({ node, path }) => {
+      const { counted } = (await inspectPath(context, node, path, { count: true })) ?? {};
+      return counted && { ...counted, name: `${path} on ${nodeName(node)}` };
+    }),
   );
-  if (!whole || !copy) return undefined;
+  return whole && copy && compareCounts(whole, copy);
+}
+
+type Counted = NonNullable<VolumeInspection["counted"]> & { readonly name: string };
+
+export function compareCounts(whole: Counted, copy: Counted): Comparison {
+  const isEqual = copy.files === whole.files && copy.bytes === whole.bytes;
   const unit = (["files", "bytes"] as const).find((it) => copy[it] < whole[it]);
-  const name = ({ node, path }: HostPath): string => `${path} on ${nodeName(node)}`;
-  return {
-    shortage: unit
-      ? `${name(copied)} has fewer ${unit} (${copy[unit]}) than ${name(original)} (${whole[unit]})`
-      : "",
-    isEqual: copy.files === whole.files && copy.bytes === whole.bytes,
-  };
+  if (unit !== undefined) {
+    const shortage = `${copy.name} has fewer ${unit} (${copy[unit]}) than ${whole.name} (${whole[unit]})`;
+    return { isEqual, shortage };
+  }
+  // A database's files change without growing.
+  const isStale = (copy.modifiedAt ?? Infinity) < (whole.modifiedAt ?? 0);
+  const shortage = isStale ? `${whole.name} has changed since the newest file in ${copy.name}` : "";
+  return { isEqual, shortage };
 }
 
 /** Returns why the choice of a node's directory may take files from its users. */

@@ -31,14 +31,16 @@ export const finder: Finder = {
   },
 
   async countFiles({ directory, file = "" }, signal) {
-    const script = `find "./$1" -path ./lost+found -prune -o -type f -printf '%s\\0' || printf 'unreadable\\0'`;
+    const script = `find "./$1" -path ./lost+found -prune -o -type f -printf '%s %Ts\\0' || printf 'unreadable\\0'`;
     const program = startConfined({ directory, access: "ro", script, words: [file], signal });
-    let [files, bytes] = [0, 0];
-    for await (const size of readRecords(streamOutput(program))) {
+    let [files, bytes, modifiedAt] = [0, 0, 0];
+    for await (const record of readRecords(streamOutput(program))) {
+      const [size, time] = String(record).split(" ");
       files += 1;
       bytes += Number(size);
+      modifiedAt = Math.max(modifiedAt, Number(time));
     }
-    return Number.isNaN(bytes) ? undefined : { files, bytes };
+    return Number.isNaN(bytes) ? undefined : { files, bytes, modifiedAt };
   },
 
   async isChangedSince(directory, time, signal) {
