@@ -7,6 +7,11 @@ import { runSequence } from "./sequences.ts";
 
 test.each([
   [
+    "a backup has an image's volume whose scratch mark has been removed again",
+    "safe; file accept web /a=anonymous image=store; grpc web roles=/b=scratch; file no web image=store; backup web; restore script web last",
+    { saved: 1, restored: 1 },
+  ],
+  [
     "unmounted data is listed although another host's copy is in use",
     "safe; file accept db /a=/srv/photos; file accept web /a=own host=h3; flags accept web /b=/srv/photos; file accept web /b=none",
     { reverted: 0, accepted: 2 },

@@ -5,7 +5,7 @@ import type { Service } from "@swarmkit/proto/types";
 import { isWanted, taskName } from "@swarmkit/spec";
 import { toContainerPath } from "@swarmkit/spec/backups";
 import { keyOfSlot } from "@swarmkit/spec/data-model";
-import { toKeptSource } from "@swarmkit/spec/kept-mounts";
+import { isKeptMount, toKeptSource } from "@swarmkit/spec/kept-mounts";
 import type { ReadView } from "../store/types.ts";
 import { type Archive, type SlotSource, toArchivePath } from "./backup-plan.ts";
 import { isRequired } from "./completeness.ts";
@@ -26,7 +26,12 @@ export function withTaskVolumes(
 ): SlotSource {
   const { hostname, slot } = planned;
   const saved = listSavedData(view, asRunning(view, service, slot), slot);
-  const named = taskVolumes.map(({ target, volume: readFrom }) => {
+  // The spec forgets an image's volume while it is marked as scratch, and learns of it again only from the next task.
+  const forgotten = (planned.task?.spec.container?.mounts ?? [])
+    .filter(isKeptMount)
+    .map(({ source, target }) => ({ target, volume: source.replace("{{.Task.Slot}}", `${slot}`) }))
+    .filter(({ volume }) => !saved.some(({ name }) => name === volume));
+  const named = [...taskVolumes, ...forgotten].map(({ target, volume: readFrom }) => {
     const source = toKeptSource(service.spec.annotations.name, target, true);
     return { readFrom, source, target, volume: source.replace("{{.Task.Slot}}", String(slot)) };
   });
