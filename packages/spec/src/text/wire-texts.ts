@@ -29,6 +29,8 @@ export const wireTexts = {
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
   keysUnsaved: define("keeps running, because Redis cannot save its keys: {}") as WireText,
+  /** A status message. The leader rejects such a task whether or not its node has started it already. */
+  onOtherCopy: define("^task rejected by volume enforcer") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,
   proxyInvalid: define("^HTTPS_PROXY is invalid: {}") as WireText,

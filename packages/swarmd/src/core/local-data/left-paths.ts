@@ -18,7 +18,7 @@ import {
   toHostName,
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, groupByEach, keyOf } from "@swarmkit/spec/swarm-state";
-import { otherCopyMessage } from "../model/start-failure.ts";
+import { wireTexts } from "@swarmkit/spec/text";
 import { recordDirectories } from "../records/directories.ts";
 import { changeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -57,7 +57,8 @@ export function recordBriefWriters(
 ): boolean {
   for (const task of tx.find("task", { by: "node", nodeId })) {
     const { container, message, state } = task.status;
-    if (!(state === "SHUTDOWN" && container?.containerId) && message !== otherCopyMessage) continue;
+    const hasStopped = state === "SHUTDOWN" && container?.containerId;
+    if (!hasStopped && !wireTexts.onOtherCopy.parse(message)) continue;
     // Tasks that cannot share a node each have their own directory.
     const spec = tx.get("service", task.serviceId)?.spec;
     const isApart = spec ? !fitsOnOneNode(spec) : task.slot === 0 && !task.jobIteration;

@@ -13,6 +13,3 @@ export function hasFailedToStart({ message, state }: TaskStatus): boolean {
 export function wasRefusedByHost(status: TaskStatus): boolean {
   return isHostFailure(status) && hasFailedToStart(status) && !status.container?.pid;
 }
-
-/** The leader rejects such a task whether or not its node has started it already. */
-export const otherCopyMessage = "task rejected by volume enforcer";

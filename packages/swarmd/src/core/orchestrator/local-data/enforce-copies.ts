@@ -27,8 +27,8 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
+import { wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import { otherCopyMessage } from "../../model/start-failure.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isNodeLost } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
@@ -55,7 +55,8 @@ export function rejectOnOtherCopy(store: Batch, task: Task, data: string, now: M
   if (isTerminal(task.status.state)) return;
   const err = `the current copy of ${data} is on another node`;
   const rejection = { state: "REJECTED", err, timestamp: toTimestamp(now) } as const;
-  update(store, { ...task, status: { ...task.status, ...rejection, message: otherCopyMessage } });
+  const message = wireTexts.onOtherCopy.format();
+  update(store, { ...task, status: { ...task.status, ...rejection, message } });
 }
 
 /** Returns the volume's readers, and all users of the given copies. */
