@@ -1,3 +1,4 @@
+import { wireTexts } from "@swarmkit/spec/text";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import type { Handlers } from "../../testing/fake-client.ts";
@@ -9,7 +10,7 @@ const container = (containerId: string) => ({
 });
 const cluster = fakeCluster({
   nodes: [aNode("a")],
-  services: [aService("web"), aService("api"), aService("idle")],
+  services: [aService("web"), aService("api"), aService("idle"), aService("keys")],
   tasks: [
     aTask("web", 1, container("c1")),
     aTask("web", 2, container("c2")),
@@ -17,6 +18,12 @@ const cluster = fakeCluster({
     aTask("api", 1, { id: "lost", desiredState: "SHUTDOWN", ...container("c0") }),
     aTask("api", 1, container("c3")),
     aTask("idle", 1, { status: { state: "PREPARING" } }),
+    aTask("keys", 1, {
+      id: "held",
+      desiredState: "SHUTDOWN",
+      status: { ...container("c4").status, err: wireTexts.keysUnsaved.format("no space") },
+    }),
+    aTask("keys", 1, { desiredState: "READY", status: { state: "READY" } }),
   ],
 });
 
@@ -74,6 +81,11 @@ describe("task exec", () => {
       "nodeaid GET /exec/e1/json",
     ]);
     expect(asked[0]?.content).toMatchObject({ Cmd: ["ls", "-l"], AttachStdin: false, Tty: false });
+  });
+
+  test.each(["keys", "keys.1", "held"])("%s reaches a task that refuses to stop", async (name) => {
+    const { asked } = await run(`task exec ${name} ls`);
+    expect(asked[0]?.line).toBe("nodeaid POST /containers/c4/exec");
   });
 
   test("accepts Docker's flags, and forwards standard input", async () => {

@@ -1,6 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted, taskName } from "@swarmkit/spec";
 import { listPodContainers, toContainerName } from "@swarmkit/spec/pods";
+import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import { nameSome } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -61,7 +62,8 @@ async function findOnlyTask(context: CommandContext, name: string): Promise<Task
   });
   const reported = tasks.filter((task) => toRunning(task) !== undefined);
   // A task on a lost node stays RUNNING after it has been replaced.
-  const running = reported.some(isWanted) ? reported.filter(isWanted) : reported;
+  const live = reported.filter((task) => isWanted(task) || describeRefusedStop(task));
+  const running = live.length > 0 ? live : reported;
   const [only] = running;
   if (running.length === 1) return only;
   if (only === undefined) {

@@ -18,6 +18,8 @@ const running = getCodec("Task").create({
   desiredState: "SHUTDOWN",
 });
 
+const lostLabels = { ...running.annotations.labels, [taskMarkers.lost]: "true" };
+
 /** The container runs Redis behind a shell, and the command to save exits with the code. */
 function serversWith(ExitCode: number): RedisServers {
   const Mounts = [{ Destination: "/data", RW: true }];
@@ -31,17 +33,16 @@ function serversWith(ExitCode: number): RedisServers {
   return new RedisServers({ clock: systemClock, engine: engine as unknown as Engine });
 }
 
-test("a task whose server cannot save keeps running until it is removed", async () => {
-  const servers = serversWith(redisExit.failed);
+test.each(["SHUTDOWN", "REMOVE"] as const)("a failed save holds a %s", async (desiredState) => {
+  const saving = serversWith(redisExit.failed).save({ ...running, desiredState }, signal);
   const refusal = { retryable: true, message: expect.stringContaining("cannot save its keys") };
-  await expect(servers.save(running, signal)).rejects.toMatchObject(refusal);
-  await servers.save({ ...running, desiredState: "REMOVE" }, signal);
+  await expect(saving).rejects.toMatchObject(refusal);
 });
 
 test.each<[number, Partial<Task>]>([
   [0, {}],
   [redisExit.unreachable, {}],
-  [redisExit.failed, { desiredState: "REMOVE" }],
+  [redisExit.failed, { annotations: { ...running.annotations, labels: lostLabels } }],
   [redisExit.failed, { desiredState: "RUNNING" }],
   [redisExit.failed, { annotations: { ...running.annotations, labels: {} } }],
 ])("after exit code %i, a task with %j stops", async (code, changes) => {

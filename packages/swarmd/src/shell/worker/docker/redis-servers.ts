@@ -25,7 +25,7 @@ import type { Engine } from "./engine.ts";
 /** A server that takes longer to answer counts as unreachable. */
 const answerMsMax: Millis = 10_000;
 const saveMsMax: Millis = 30 * 60_000;
-/** A stop cannot be canceled, so it returns this often to learn of a removal. */
+/** A stop cannot be canceled, so it returns this often to learn that its task has been deleted. */
 const turnMsMax: Millis = 3000;
 /** Each attempt forks the server, and fills what is left of its disk. */
 const retryMs: Millis = 5000;
@@ -81,7 +81,7 @@ export class RedisServers {
     if (readKeepLabel(task) === undefined || status.state !== "RUNNING" || this.#isSaved) return;
     if (desiredState !== "SHUTDOWN" && desiredState !== "REMOVE") return;
     // A lost task may have a successor already.
-    const mayWait = desiredState === "SHUTDOWN" && !(taskMarkers.lost in annotations.labels);
+    const mayWait = !(taskMarkers.lost in annotations.labels);
     if (!mayWait && this.#failure !== undefined) return;
     if (this.#failure === undefined || this.#clock.now() >= this.#failure.at + retryMs)
       this.#saving ??= this.#saveAll(task, mayWait).finally(() => {
@@ -106,7 +106,7 @@ export class RedisServers {
     let why: string | undefined;
     try {
       for (const container of await this.#list(task, signal)) {
-        // The stop signal reaches a server that is the only process, so a removal need not wait.
+        // The stop signal reaches a server that is the only process, so a lost task need not wait.
         if (!mayWait && container.processes?.length === 1) continue;
         const plan = planRedisSave(container, request);
         const result = plan && (await this.#run(container, plan, signal));

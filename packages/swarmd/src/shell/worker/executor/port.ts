@@ -329,7 +329,7 @@ export interface Controller {
   findUnsaved?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
   /**
    * Precedes `shutdown`, and has a protected task's server write the data that it has in memory. Until that has succeeded,
-   * it throws a retryable error, unless the task is being removed. `task` has the current desired state.
+   * it throws a retryable error, unless the task is lost. `task` has the current desired state.
    */
   save?(task: Task, signal: AbortSignal): Promise<void>;
   /** Stops the task gracefully, and kills it after its grace period. Succeeds if the task does not exist. */
