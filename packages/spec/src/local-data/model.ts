@@ -90,7 +90,12 @@ export { formatAdopter, formatRemovedService, hasVanished } from "./removed-serv
 export { withoutRivals } from "./rival-directories.ts";
 export { findRole, listAssumedScratch } from "./roles.ts";
 export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
-export { dataSetting, findStatedDirectory, listDefaultDirectories } from "./server-directory.ts";
+export {
+  dataSetting,
+  findStatedDirectory,
+  listDefaultDirectories,
+  savesSnapshots,
+} from "./server-directory.ts";
 export {
   findSlotNodeId,
   hasSoleWriter,

@@ -4,7 +4,7 @@ import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmk
 import { isAvailable, isUnhealthy } from "@swarmkit/spec/health";
 import { isStateful, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
-import { placeName } from "@swarmkit/spec/problems";
+import { adviseRefusedStop, describeRefusedStop, placeName } from "@swarmkit/spec/problems";
 import { nodeName } from "./names.ts";
 
 /** Whether a drain still has to wait for the task. */
@@ -18,6 +18,8 @@ export function describeWait(
   { service, tasks, node }: { service: Service | undefined; tasks: readonly Task[]; node: Node },
 ): string {
   const name = `${placeName(task, service !== undefined && isGlobal(service.spec))} on ${nodeName(node)}`;
+  const refusal = describeRefusedStop(task);
+  if (refusal !== undefined) return `${name} ${refusal}; ${adviseRefusedStop(task)}`;
   if (service === undefined || !isWanted(task)) return `${name} is stopping`;
   if (isJob(service.spec)) return `${name} is a job, and may finish before the deadline`;
   if (isGlobal(service.spec)) return `${name} is global, and stops last`;

@@ -44,6 +44,8 @@ export class FakeAgent {
   /** Called before a task enters a state. Returning an error makes the task fail instead. The task waits for a promise. */
   enter: (task: Task, state: TaskState) => string | undefined | Promise<string | undefined> = () =>
     undefined;
+  /** Returns why a running task does not obey a request to stop yet, which becomes its error. */
+  refuseStop: (task: Task) => string | undefined = () => undefined;
   /** Called before each attempt to register, which waits for a promise. */
   beforeSession: () => Promise<void> | undefined = () => undefined;
   /** Whether a promise of `enter` or `beforeSession` has resolved since the swarm last settled. */
@@ -171,6 +173,11 @@ export class FakeAgent {
   #move(held: HeldTask, chance: number): void {
     const next = this.#nextState(held, chance);
     if (next === undefined) return;
+    if (next === "SHUTDOWN" && held.state === "RUNNING") {
+      const err = this.refuseStop(held.task);
+      if (err !== held.err) Object.assign(held, { err, isReported: false });
+      if (err !== undefined) return;
+    }
     const answer = this.enter(held.task, next);
     if (answer instanceof Promise) void this.#finishLater(held, next, answer);
     else this.#finish(held, next, answer);

@@ -1,3 +1,4 @@
+import { stackLabel } from "@swarmkit/spec/stack";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { throwFirstError } from "../../operations/admission.ts";
@@ -9,7 +10,9 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
+import { hasProtectedData } from "../../operations/local-data/image-volumes.ts";
 import { prepareRelease } from "../../stack/adopt/release-names.ts";
+import { awaitGone } from "../../stack/apply/await-gone.ts";
 import { DeploymentLease } from "../../stack/apply/deployment-lease.ts";
 import { removeParts } from "../../stack/apply/remove-parts.ts";
 import { removeStackHistory } from "../../stack/history/stack-history.ts";
@@ -38,6 +41,8 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     const releases: (() => Promise<void>)[] = [];
     for (const stack of parts.keys()) releases.push(await prepareRelease(context, stack, present));
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
+    if (flags.detach !== true)
+      for (const stack of parts.keys()) await awaitEarlierRemoval(context, stack, present);
     await removeStacks(context, parts, flags.detach !== true);
     if (flags.detach !== true) for (const release of releases) await release();
     for (const [stack, removed] of parts) {
@@ -49,6 +54,21 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
 
 export async function removeStack(context: CommandContext, stack: string): Promise<void> {
   await removeStacks(context, await findParts(context, [stack]), true);
+}
+
+/** A repeated command must not succeed while a task of a service that is already gone still writes its data. */
+async function awaitEarlierRemoval(
+  context: CommandContext,
+  stack: string,
+  { services }: Present,
+): Promise<void> {
+  if (ofStack(services, stack).length > 0) return;
+  const filters = { labels: { [stackLabel]: stack }, desiredStates: ["REMOVE" as const] };
+  const { tasks } = await context.client.call("ListTasks", { filters });
+  await awaitGone(
+    context,
+    tasks.filter(hasProtectedData).map(({ serviceId }) => serviceId),
+  );
 }
 
 /** All services go first, because one stack's may use another's networks. */

@@ -1,5 +1,9 @@
+import { mayBeRunning } from "@swarmkit/spec";
+import { savesSnapshots } from "@swarmkit/spec/data-model";
+import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
+import { hasProtectedData } from "../../operations/local-data/image-volumes.ts";
 import { removeEach } from "../../operations/remove-each.ts";
 
 export const taskRemove: AnyCommand = defineCommand<object>({
@@ -8,8 +12,11 @@ export const taskRemove: AnyCommand = defineCommand<object>({
   flags: {},
   async run(context, { names }) {
     await removeEach(context, names, async (wanted) => {
-      const { id: taskId } = await findTask(context, wanted);
-      await context.client.call("RemoveTask", { taskId });
+      const task = await findTask(context, wanted);
+      await context.client.call("RemoveTask", { taskId: task.id });
+      const hasKeys = mayBeRunning(task) && hasProtectedData(task) && savesSnapshots(task.spec);
+      if (hasKeys || describeRefusedStop(task))
+        context.tell(`Warning: task ${task.id} stops even if Redis cannot save its latest keys\n`);
     });
   },
 });

@@ -9,6 +9,7 @@ import { describeTaskEvent, type TaskEvent } from "../../format/task-event.ts";
 import { countInstances, type Instances } from "./count-instances.ts";
 import { explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
+import { judgeStops, listUnconfirmedStops } from "./stopping-tasks.ts";
 import { describeDownNode, StrandedTasks } from "./stranded-tasks.ts";
 
 export interface RolloutOptions {
@@ -30,6 +31,8 @@ export interface Progress {
   readonly places: TasksByPlace;
   /** Says which node or choice the rollout waits for. */
   readonly obstacle?: string | undefined;
+  /** What the user must know although the rollout is done. */
+  readonly warnings?: readonly string[];
 }
 
 /** Maximum number of lines remembered for deduplication. */
@@ -68,10 +71,12 @@ export class Rollout {
       rolledBackWhy: this.#rolledBackWhy,
       isScaling: this.#options.isScaling,
     });
-    const verdict = this.#stranded.judge(view, judged, nowMs, awaitsOthers);
+    const verdict = this.#stranded.judge(view, judgeStops(view, judged), nowMs, awaitsOthers);
     const places = Map.groupBy(tasks, placeOf);
     const { obstacle } = this.#stranded;
-    return { verdict, instances, obstacle, places, events: this.#takeEvents(view, places) };
+    const warnings = verdict.kind === "done" ? listUnconfirmedStops(view) : [];
+    const events = this.#takeEvents(view, places);
+    return { verdict, instances, obstacle, warnings, places, events };
   }
 
   #noteStarts(tasks: readonly Task[], nowMs: number): void {

@@ -15,9 +15,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { hasReason } from "@swarmkit/spec/placement";
 import {
-  adviseRefusedStop,
   awaitsChoice,
-  describeRefusedStop,
   explainAwaitedVolume,
   explainFault,
   placeName,
@@ -61,11 +59,6 @@ export class StrandedTasks {
     if (verdict.kind !== "under-way" || service === undefined || findHoldReason(service) === "hook")
       return verdict;
     const isByNode = isGlobal(service.spec);
-    const held = view.tasks.find(describeRefusedStop);
-    if (held !== undefined) {
-      const why = `${placeName(held, isByNode)} ${held.status.err}`;
-      return { kind: "stranded", why, remedy: adviseRefusedStop(held) };
-    }
     let checkAtMs = verdict.checkAtMs ?? Infinity;
     for (const task of view.tasks.filter(isCurrent)) {
       const volume = readAwaitedVolume(task);

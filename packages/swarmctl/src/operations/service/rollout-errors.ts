@@ -9,6 +9,7 @@ import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { Verdict } from "../rollout/judge.ts";
+import { toRefusedStopError } from "../rollout/stopping-tasks.ts";
 
 interface Advice {
   /** How the user can change the service. */
@@ -63,6 +64,8 @@ export function endOf(
       const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
+    case "stop-refused":
+      return toRefusedStopError(verdict.task);
     case "failed":
       return error("not-converged", "failed", verdict.why, orBack(see));
     case "stranded": {

@@ -52,8 +52,10 @@ export class RolloutOutput {
   }
 
   /** Prints new task events. On a terminal, only problems are printed, with the next frame. */
-  report({ events, obstacle, verdict }: Progress): void {
+  report({ events, obstacle, verdict, warnings = [] }: Progress): void {
+    for (const warning of warnings) this.#warnOnce(warning);
     if (this.#options.isQuiet) {
+      // Such a wait is no progress, and would look like a command that hangs.
       if (verdict.kind === "under-way" && obstacle !== undefined) this.#warnOnce(obstacle);
       return;
     }
@@ -86,10 +88,12 @@ export class RolloutOutput {
     if (!this.#options.isQuiet) this.#flush([]);
   }
 
-  /** Such a wait is no progress, and would look like a command that hangs. */
-  #warnOnce(obstacle: string): void {
-    if (!this.#warned.has(obstacle)) this.#context.tell(`Warning: ${toPrintable(obstacle)}\n`);
-    this.#warned.add(obstacle);
+  #warnOnce(warning: string): void {
+    if (this.#warned.has(warning)) return;
+    this.#warned.add(warning);
+    const line = `Warning: ${toPrintable(warning)}`;
+    if (this.#options.isQuiet) this.#context.tell(`${line}\n`);
+    else this.#print([line]);
   }
 
   #print(lines: readonly string[]): void {

@@ -1,0 +1,62 @@
+// A command that stops tasks is complete only when they have stopped, because the user's next step may read their files.
+
+import type { Node, Task } from "@swarmkit/proto/types";
+import { isWanted, mayBeRunning } from "@swarmkit/spec";
+import { hostFaultsOf, isEngineFault } from "@swarmkit/spec/fitness";
+import {
+  adviseRefusedStop,
+  describeRefusedStop,
+  explainFault,
+  placeName,
+} from "@swarmkit/spec/problems";
+import { findHoldReason } from "@swarmkit/spec/releases";
+import { CliError } from "../../base/errors.ts";
+import { nodeName } from "../../format/names.ts";
+import type { Verdict } from "./judge.ts";
+import type { ServiceView } from "./service-view.ts";
+
+/** Adjusts the verdict for the tasks that must stop. */
+export function judgeStops(view: ServiceView, verdict: Verdict): Verdict {
+  const { service } = view;
+  if (service === undefined || (verdict.kind !== "under-way" && verdict.kind !== "done"))
+    return verdict;
+  const task = view.tasks.find((it) => describeRefusedStop(it) && !view.findDownNode(it));
+  // A hook does not need the old tasks, and has its own timeout.
+  if (task && findHoldReason(service) !== "hook") return { kind: "stop-refused", task };
+  if (verdict.kind !== "done") return verdict;
+  const isAwaited = (it: Task): boolean => canConfirmStop(view.findNode(it));
+  return listSurplus(view).some(isAwaited) ? { kind: "under-way" } : verdict;
+}
+
+/** Returns a warning for each surplus task that the wait has passed over. */
+export function listUnconfirmedStops(view: ServiceView): readonly string[] {
+  return listSurplus(view).flatMap((it) => describeUnconfirmedStop(it, view.findNode(it)) ?? []);
+}
+
+export function describeUnconfirmedStop(task: Task, node: Node | undefined): string | undefined {
+  if (node === undefined || !mayBeRunning(task) || canConfirmStop(node)) return undefined;
+  const fault = node.status.state === "DOWN" ? "is down" : explainFault(node)?.summary;
+  return `${placeName(task, task.slot === 0)} may still be running on ${nodeName(node)}, which ${fault}`;
+}
+
+export function toRefusedStopError(task: Task): CliError {
+  return new CliError("not-converged", {
+    what: `service ${task.serviceAnnotations.name} has a task that cannot stop`,
+    why: `${placeName(task, task.slot === 0)} ${task.status.err}`,
+    remedy: adviseRefusedStop(task),
+  });
+}
+
+/** A full disk is no reason to stop waiting, because that is when a save fails. */
+function canConfirmStop(node: Node | undefined): boolean {
+  if (node === undefined || node.status.state === "DOWN") return false;
+  return !hostFaultsOf(node.description?.engine).some(isEngineFault);
+}
+
+/** Returns the tasks that may still run although their slots are gone. */
+function listSurplus({ service, tasks }: ServiceView): readonly Task[] {
+  const isEmpty = service?.spec.replicated?.replicas === 0;
+  return tasks.filter(
+    (task) => mayBeRunning(task) && (isEmpty ? !isWanted(task) : task.desiredState === "REMOVE"),
+  );
+}
