@@ -466,6 +466,11 @@ test.each([
     { refused: 1 },
   ],
   [
+    "a scratch volume that is removed together with its mark is no risk",
+    "safe; flush; file accept db /c=own /a=anonymous roles=/a=scratch; wait 6; file script db /a=none roles=none; wait 6",
+    { refused: 0, started: 2 },
+  ],
+  [
     "a writer that no node can run is no risk for a reader",
     "safe; file script web /a=own host=h9; file script db /a=own:ro; file script web host=h1",
     { refused: 0 },

@@ -92,6 +92,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   /** By service name, the hosts in the order of the slots that their global tasks stand in for. */
   readonly #standIns = new Map<string, readonly string[]>();
   readonly #lastSpecs = new Map<string, Service["spec"]>();
+  readonly #wasScratch = new Map<string, boolean>();
   #scheduled: { readonly atMs: number; readonly event: string }[] = [];
 
   constructor(seed: number) {
@@ -158,7 +159,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     const [own, other] = [path, marked].map((one) => mounts.find(({ target }) => target === one));
     // A read-only view of scratch space is no data either.
     const isView = role === "scratch" && own?.readonly && own.source === other?.source;
-    return marked === path || isView ? role : undefined;
+    const key = `${service}:${path}`;
+    // A scratch mount that is removed together with its mark stays scratch for the container that still has it.
+    if (own !== undefined) this.#wasScratch.set(key, marked === path && role === "scratch");
+    if (marked === path || isView) return role;
+    return this.#wasScratch.get(key) ? "scratch" : undefined;
   }
 
   /** Lets every running container write. */

@@ -11,7 +11,7 @@ import {
 import { isAdoptedMount } from "../local-data/compose-projects.ts";
 import { canKeep, isKeptMount, pathKeyOf, takenOverBy } from "../local-data/kept-mounts.ts";
 import { describePath } from "../local-data/left-data.ts";
-import { protectsData } from "../local-data/protection.ts";
+import { protectsData, roleOf } from "../local-data/protection.ts";
 import { unmountedKey, unmountedRecords } from "../local-data/records.ts";
 import { nameSome } from "../parse/index.ts";
 import { splitMark } from "../pods/members.ts";
@@ -37,9 +37,10 @@ export function findDiscardedVolumes(
   const { after, before, name } = change;
   if (!before?.spec.task.container?.mounts.length || !replacesTasks(change)) return [];
   const tasks = state.find("task", { by: "service", serviceId: before.id }).filter(mayBeRunning);
-  const mounts = [before.spec.task, ...tasks.map(({ spec }) => spec)].flatMap((task) =>
-    listAnonymous({ ...after, task }),
-  );
+  // A scratch mount's mark may be removed together with it.
+  const mounts = [before.spec.task, ...tasks.map(({ spec }) => spec)]
+    .flatMap((task) => listAnonymous({ ...after, task }))
+    .filter((it) => findSuccessor(it, after) || roleOf(before.spec, it) !== "scratch");
   return [...new Map(mounts.map((it) => [it.target, it])).values()].map((mount) => {
     const next = findSuccessor(mount, after);
     // Whoever gives the path a lasting mount wants the files.
