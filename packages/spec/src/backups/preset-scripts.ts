@@ -39,8 +39,15 @@ await_server() {
   done
 }`;
 
-const postgres = `${common}
-command -v pg_dumpall > /dev/null || fail "the image has no pg_dumpall; choose another backup method"
+const dumpRemedy = "choose another backup method";
+
+function adviseOnLoad(program: string): string {
+  return `the backup is a dump of ${program}, so restore it into a service that runs that server`;
+}
+
+/** `remedy` is for an image of another program. */
+const postgres = (remedy: string): string => `${common}
+command -v pg_dumpall > /dev/null || fail "the image has no pg_dumpall; ${remedy}"
 PGUSER=$(setting POSTGRES_USER)
 [ -n "$PGUSER" ] || PGUSER=postgres
 PGPASSWORD=$(setting POSTGRES_PASSWORD PGPASSWORD)
@@ -56,7 +63,7 @@ is_ready() {
 }
 await_server`;
 
-const postgresDump = String.raw`${postgres}
+const postgresDump = String.raw`${postgres(dumpRemedy)}
 query="SELECT string_agg(regexp_replace(datname, '[[:cntrl:]]', '?', 'g'), ', ' ORDER BY datname)
   FROM pg_database WHERE NOT datallowconn AND datname <> 'template0'"
 omitted=$(sql -d postgres -c "$query" 2> /dev/null || sql -d template1 -c "$query")
@@ -65,7 +72,7 @@ pg_dumpall --no-password --clean --if-exists --no-tablespaces
 warn "databases that do not allow connections are not in the backup, and a restore removes them" "$omitted" \
   "allow connections, or use --backup-method pause"`;
 
-const postgresRestore = String.raw`${postgres}
+const postgresRestore = String.raw`${postgres(adviseOnLoad("PostgreSQL"))}
 sql -d template1 -c 'CREATE DATABASE swarmkit_restore TEMPLATE template0'
 export PGDATABASE=swarmkit_restore
 printf %s "
@@ -109,9 +116,9 @@ export const hiddenPasswordVariables: readonly string[] = [
 export const hiddenPasswordRemedy =
   "replace that variable with MYSQL_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD_FILE, set to root's current password, or use --backup-method pause";
 
-const mysql = `${common}
+const mysql = (remedy: string): string => `${common}
 client=$(command -v mariadb || command -v mysql) && dumper=$(command -v mariadb-dump || command -v mysqldump) ||
-  fail "the image has no mariadb-dump or mysqldump; choose another backup method"
+  fail "the image has no mariadb-dump or mysqldump; ${remedy}"
 for hidden in ${hiddenPasswordVariables.join(" ")}; do
   [ -z "$(setting $hidden)" ] || fail "$hidden hides the root password; ${hiddenPasswordRemedy}"
 done
@@ -131,7 +138,7 @@ version=$(sql -e 'SELECT version()') ||
 databases="FROM information_schema.schemata WHERE schema_name NOT LIKE '#mysql50#%'
   AND CAST(schema_name AS BINARY) NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"`;
 
-const mysqlDump = `${mysql}
+const mysqlDump = `${mysql(dumpRemedy)}
 root="User = 'root' AND Host = 'localhost'"
 case $version in
   10.[0-3].*MariaDB*) fail "this method needs MariaDB 10.4 or later; use --backup-method pause" ;;
@@ -162,7 +169,7 @@ echo "$reinstate; COMMIT; FLUSH PRIVILEGES;"
 [ -z "$names" ] || "$@" --databases -- $names
 warn "the backup rounds FLOAT columns to six significant digits" "$floats" "change them to DOUBLE, or use --backup-method pause"`;
 
-const mysqlRestore = String.raw`${mysql}
+const mysqlRestore = String.raw`${mysql(adviseOnLoad("MariaDB or MySQL"))}
 sql -e 'SET GLOBAL event_scheduler = OFF' 2> /dev/null || true
 drops=$(sql -e "SELECT CONCAT('DROP DATABASE \"', REPLACE(schema_name, '\"', '\"\"'), '\";') $databases")
 sql -e "SET GLOBAL max_allowed_packet = 1073741824, GLOBAL automatic_sp_privileges = 0,

@@ -3,7 +3,7 @@
 import { Readable } from "node:stream";
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { findPresetWarning } from "@swarmkit/spec/backups";
+import { findPresetWarning, isPresetRestore } from "@swarmkit/spec/backups";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import {
@@ -216,6 +216,8 @@ export class BackupLoader {
       async (failure: unknown) => messageOf(failure) + (await quoteLog(this.#context, task)),
     );
     signal.throwIfAborted();
+    // A preset waits for its server itself, so its script would fail again, as it does in the image of another program.
+    if (error !== undefined && command.exitCode && isPresetRestore(words)) throw new Error(error);
     const warning = findPresetWarning(command.errorOutput);
     if (error === undefined && warning !== "") this.#owner.warn?.(warning);
     // A program that keeps its data in memory saves it when it stops, so it must not have crashed.
