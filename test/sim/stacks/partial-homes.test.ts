@@ -65,3 +65,29 @@ test("a copy whose source is down needs --lenient", async () => {
   await hosts.ctl(`${move} --lenient`, compose);
   expect(hosts.runningOn).toEqual(["node-3"]);
 });
+
+test.each([
+  ["a partial copy", whole, { one: "11" }, /fewer files \(1\)/],
+  ["no copy", whole, undefined, /that path has no files.*copy the files from node-2/s],
+  ["no directory for an unused mount", undefined, undefined, /that path has no files/],
+])("the refusal under a running writer also reports %s", async (_, written, copied, reason) => {
+  const hosts = new AnsweringHosts();
+  await hosts.ctl("cluster update --defaults safe");
+  await hosts.ctl("stack deploy", compose);
+  if (written) hosts.node("node-2").write(path, written);
+  if (copied) hosts.node("node-3").write(path, copied);
+  await hosts.wait(4000);
+  const output = await hosts.ctl(move, compose, server, 1);
+  expect(output).toContain("a task is writing to");
+  expect(output).toMatch(reason);
+  expect(hosts.runningOn).toEqual(["node-2"]);
+});
+
+test("the refusal under a running writer also reports a new mount's missing files", async () => {
+  const hosts = await copy(whole);
+  await hosts.ctl("stack deploy", compose);
+  const files = { "compose.yaml": web("./more:/more', './data"), "more/file": "1" };
+  const { stderr } = await hosts.run({ line: move, files, checkout: server });
+  expect(stderr).toContain("a task is writing to");
+  expect(stderr).toMatch(/\.\/more .*no files/);
+});

@@ -97,7 +97,8 @@ export async function reportGaps(
   const open = [...new Set(gaps.filter(isOpen).map(nameDrop))];
   // A user who follows another refusal's advice to add --lenient would never see the risks.
   const isRefused =
-    problems.count("unsupported") > 0 || gaps.some(({ outcome }) => outcome === "refusal");
+    problems.count("error") + problems.count("unsupported") > 0 ||
+    gaps.some(({ outcome }) => outcome === "refusal");
   const groups = Map.groupBy(
     gaps,
     (it) => `${it.source?.id} ${it.isCertain || it.outcome !== "warning"}`,

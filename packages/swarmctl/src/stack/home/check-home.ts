@@ -24,7 +24,7 @@ import { byName, ofStack } from "../present.ts";
 import { checkUnseenFiles, isProtectedData } from "./check-checkout.ts";
 import { findGaps, type Gap, reportGaps } from "./check-files.ts";
 import { checkIdentity, findWritten, isRenamed } from "./check-identity.ts";
-import { judgeCopy } from "./check-partial.ts";
+import { judgeCopy, tellIfRefused } from "./check-partial.ts";
 import { findLastNode, findLastWrites, type HomeFacts, isEligible } from "./choose-home.ts";
 import { formatCopy } from "./copy-command.ts";
 import { type Contents, inspectContents, inspectExcept } from "./home-contents.ts";
@@ -111,8 +111,12 @@ export async function checkHome(
       await checkIdentity(context, destination, facts, problems);
     }
   }
-  risks.push(...(await reportGaps(context, gaps, facts, problems)));
-  return { doubtful: doubtful.filter(({ nodes }) => nodes.length > 0), risks };
+  const ofGaps = await reportGaps(context, gaps, facts, problems);
+  tellIfRefused(context, risks, facts, problems);
+  return {
+    doubtful: doubtful.filter(({ nodes }) => nodes.length > 0),
+    risks: [...risks, ...ofGaps],
+  };
 }
 
 /**
@@ -213,15 +217,23 @@ async function checkMove(
     source && left?.hasFiles === false && !findWritten(facts, source, from)?.identity;
   const stay = `the present ones stay in ${from} on ${origin}`;
   // Only another path changes the spec, and so replaces the task.
-  if (isWritten && !(isUnused && found?.hasFiles && from !== to)) {
+  const mustStop = isWritten && !(isUnused && found?.hasFiles && from !== to);
+  const lacksFiles =
+    !found?.hasFiles &&
+    (found?.pathType !== "directory" || left?.pathType !== "directory" || left.hasFiles);
+  const lack = found ? "that path has no files" : "that node does not say whether it has the files";
+  if (mustStop) {
     const again = found?.hasFiles
-      ? `repeat this command, which uses the files that are already in ${to}; ${stay}`
+      ? `bring the files that are already in ${to} up to date, and repeat this command; ${stay}`
       : "repeat this command";
-    const remedy = `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${found?.hasFiles || isUnused ? again : copy}`;
-    problems.refuse(mount.place, { what, why: `a task is writing to ${from}`, remedy });
-    return true;
+    problems.refuse(mount.place, {
+      what,
+      why: `a task is writing to ${from}${lacksFiles ? `, and ${lack}` : ""}`,
+      remedy: `run 'swarmctl stack rm ${stack}', which keeps the data, and then ${lacksFiles ? copy : again}`,
+    });
   }
-  if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return false;
+  // The other checks follow even then, so that the user learns of every obstacle while the stack still runs.
+  if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return mustStop;
   const move = source && target && { mount, source, from, target, to };
   const isCompared = isProtectedData(mount, facts) && found?.hasFiles && left?.hasFiles !== false;
   const verdict = isCompared && move && (await judgeCopy(context, move));
@@ -235,16 +247,16 @@ async function checkMove(
       why: `its files cannot be compared with the current ones in ${from} on ${origin}`,
       remedy: `bring that node back; if it is lost, --lenient uses the files that are in ${to}`,
     });
-  else if (found?.hasFiles)
+  else if (found?.hasFiles && !mustStop)
     problems.warn(mount.place, {
       what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,
       why: `they have not been compared with the current ones in ${from} on ${origin}`,
       remedy: `unless you have just copied them, compare the two; ${stay}`,
     });
-  else if (found?.pathType !== "directory" || left?.pathType !== "directory" || left.hasFiles)
+  else if (lacksFiles && !mustStop)
     problems.cannot(mount.place, {
       what,
-      why: found ? "that path has no files" : "that node does not say whether it has the files",
+      why: lack,
       remedy: `${copy}; --lenient deploys without this check`,
     });
   return true;

@@ -2,10 +2,12 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
+import type { Problems } from "@swarmkit/spec/compose";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { compareCopy } from "../../operations/local-data/compare-copies.ts";
-import type { Risk } from "../../operations/risks.ts";
+import { type Risk, tellRisks } from "../../operations/risks.ts";
+import type { HomeFacts } from "./choose-home.ts";
 import { formatCopy } from "./copy-command.ts";
 import type { RelativeMount } from "./relative-mounts.ts";
 
@@ -37,4 +39,18 @@ export async function judgeCopy(
     reason: `service ${mount.owner.name} will not see all of its files, because ${found.shortage}`,
     remedy: `if those files are an incomplete copy, complete it, or move it away and copy them from ${nodeName(source)}: ${copy}`,
   };
+}
+
+/** A refused deployment never asks for consent, and its advice may stop the stack before the user has seen the risks. */
+export function tellIfRefused(
+  context: CommandContext,
+  risks: readonly Risk[],
+  { isLenient }: HomeFacts,
+  problems: Problems,
+): void {
+  if (problems.count("error") > 0 || (problems.count("unsupported") > 0 && !isLenient))
+    tellRisks(
+      context,
+      risks.filter(({ risk = "" }) => !context.acceptedRisks?.includes(risk)),
+    );
 }
