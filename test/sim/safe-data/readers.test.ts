@@ -250,3 +250,27 @@ test.each([
   await run("service scale shop_db=1");
   expect(hostOf("shop_db")?.name).toBe(to.name);
 });
+
+test.each([
+  ["partial", 1, "has fewer files (1) than"],
+  ["whole", 0, ""],
+  ["empty", 0, "has no files"],
+  ["of a lost node", 0, "cannot be asked"],
+])("a move without a copy onto a directory that is %s exits with %i", async (kind, code, text) => {
+  const { from, hostOf, run, to, world } = await start(`${writer}; write; wait 4`);
+  from.node.write("/srv/files", { one: "1", two: "2" });
+  if (kind === "whole") to.node.write("/srv/files", from.node.read("/srv/files"));
+  else to.node.write("/srv/files", kind === "empty" ? {} : { one: "1" });
+  if (kind === "of a lost node") {
+    await world.do(`power-off ${from.name}`);
+    await world.wait(40_000);
+  }
+  const move = `service move shop_db.1 ${to.name} --no-copy`;
+  const { exitCode, stderr } = await run(move);
+  expect([exitCode, stderr]).toEqual([code, expect.stringContaining(text)]);
+  if (code === 1) {
+    expect(hostOf("shop_db")?.name).toBe(from.name);
+    expect((await run(`--accept-risk drop:shop_db:/a ${move}`)).exitCode).toBe(0);
+  }
+  expect(hostOf("shop_db")?.name).toBe(to.name);
+});

@@ -51,7 +51,7 @@ test.each(["data", "/s/data"])(
     const left = world.list()[0]?.host;
     const target = world.hosts.find((it) => it.name !== left)?.name;
     const isPath = name.startsWith("/");
-    if (isPath) world.hosts.find((it) => it.name === target)?.node.write(name, { file: "copied" });
+    if (isPath) world.hosts.find((it) => it.name === target)?.node.write(name, world.read()[0]);
     await world.ctl(`service move db ${target}${isPath ? " --no-copy" : ""}`);
     await recover(world);
     const hosts = listPendingData(world.view).flatMap(({ nodes }) =>

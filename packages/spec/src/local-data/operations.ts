@@ -47,7 +47,7 @@ export {
   localDataRequests,
   placeOn,
 } from "./requests.ts";
-export { listGivenUpPaths } from "./rival-directories.ts";
+export { type GivenUpPath, listGivenUpPaths, listPathsLeftByMove } from "./rival-directories.ts";
 export { findCrashed, startMsMax, upMsMin } from "./staying-up.ts";
 export { isSwarmData } from "./volume-index.ts";
 export {

@@ -1,20 +1,25 @@
 // Two hosts can each have a directory that may be the current one: the swarm's backup may predate a move, or a part of the
 // directory may have been restored on another host. The user then chooses.
 
-import type { Node } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "../backups/records.ts";
 import { parseCopyKey } from "../backups/restore-steps.ts";
 import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import { bindingsOf } from "./bindings.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
+  isOnOwnDisk,
   isWithin,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, listDirectories, toPathPrefix } from "./directory-locator.ts";
+import { findNodeOf, findStackHome, listDirectories, toPathPrefix } from "./directory-locator.ts";
 import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
-import { checkPlacement, type Obstacle } from "./path-users.ts";
+import { checkPlacement, describeLeftUser, type Obstacle } from "./path-users.ts";
+import { protectsData } from "./protection.ts";
+import { listSeparateWriters } from "./separate-writers.ts";
+import { slotOfService } from "./volume-mounts.ts";
 
 /** Makes old copies of the rivals, except those that a writer uses now. */
 export function withoutRivals(state: SwarmState, record: DirectoryRecord): DirectoryRecord {
@@ -135,5 +140,32 @@ export function listGivenUpPaths(
     const paths = rival && returning.length > 0 ? returning.map((it) => it.path) : [path];
     const isReturn = returning.length > 0;
     return from ? [...new Set(paths)].map((it) => ({ node: from, path: it, isReturn })) : [];
+  });
+}
+
+/**
+ * Returns the same for a move without a copy, with each directory's path in the container. A deployment has compared those of
+ * a stack's home.
+ */
+export function listPathsLeftByMove(
+  state: SwarmState,
+  { serviceId, slot }: Task,
+  node: Node,
+): readonly (GivenUpPath & { readonly target: string })[] {
+  const service = state.get("service", serviceId);
+  if (!service || !protectsData(state, service.spec)) return [];
+  const user = slotOfService(service, slot);
+  const isRefused =
+    describeLeftUser(state, service, slot, node) !== undefined ||
+    listSeparateWriters(state, user).some(
+      (it) => it.nodeId === node.id && it.own.role !== "shared",
+    );
+  if (isRefused || findStackHome(state, user)) return [];
+  return bindingsOf(state, user).flatMap(({ directory, isWritable, name: path, role }) => {
+    if (!directory || !isWritable || role === "scratch" || !isOnOwnDisk(directory)) return [];
+    const from = findNodeOf(state, directory);
+    if (!from || from.id === node.id || directory.rivalHostnames?.length) return [];
+    const isReturn = directory.formerHostnames.includes(toHostName(node).hostname);
+    return { node: from, path, isReturn, target: directory.target };
   });
 }

@@ -22,12 +22,14 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { checkMovingContainers } from "../../operations/local-data/check-image-volumes.ts";
+import { checkMovedDirectories } from "../../operations/local-data/check-moved-directories.ts";
 import { readLocalData, requestLocalData } from "../../operations/local-data/requests.ts";
 import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { watchMoved } from "../../operations/local-data/watch-moved.ts";
 import { poll } from "../../operations/poll.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { confirmRisks } from "../../operations/risks.ts";
 
 interface Flags extends WaitFlags {
   readonly noCopy: boolean;
@@ -72,6 +74,12 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
           ...(await readLocalData(client, (it) => findMoveGroup(it, task, task.nodeId).tasks)),
         ];
     printFindings(context, await checkMovingContainers(context, moving, { skipsCopy }));
+    if (skipsCopy)
+      await confirmRisks(
+        context,
+        await checkMovedDirectories(context, task, target),
+        `cannot move ${key}`,
+      );
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
     const { findings } = await requestLocalData(client, "MoveTask", request, `cannot move ${key}`);
     printFindings(context, findings);

@@ -2,7 +2,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
-import { listGivenUpPaths } from "@swarmkit/spec/local-data-operations";
+import { type GivenUpPath, listGivenUpPaths } from "@swarmkit/spec/local-data-operations";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
 import { readLocalData } from "./requests.ts";
@@ -57,12 +57,24 @@ export async function describeDoubtfulChoice(
   const givenUp = await readLocalData(context.client, (state) =>
     listGivenUpPaths(state, chosen.path, chosen.node),
   );
-  for (const { isReturn, node, path } of givenUp) {
-    const found = await compareCopy(context, { node, path }, { node: chosen.node, path });
-    const current = `the current one on ${nodeName(node)}`;
-    if (found === undefined) return `${path} cannot be compared with ${current}`;
-    if (found.shortage !== "") return found.shortage;
-    if (isReturn && !found.isEqual) return `${path} is an old copy, and differs from ${current}`;
+  for (const it of givenUp) {
+    const doubt = await describeDoubt(context, it, chosen.node);
+    if (doubt !== undefined) return doubt;
   }
   return undefined;
+}
+
+/** Returns why the directory on `chosen` may lack files of the one that is given up for it. */
+export async function describeDoubt(
+  context: CommandContext,
+  { isReturn, node, path }: GivenUpPath,
+  chosen: Node,
+): Promise<string | undefined> {
+  const found = await compareCopy(context, { node, path }, { node: chosen, path });
+  const current = `the current one on ${nodeName(node)}`;
+  if (found === undefined) return `${path} cannot be compared with ${current}`;
+  if (found.shortage !== "") return found.shortage;
+  return isReturn && !found.isEqual
+    ? `${path} is an old copy, and differs from ${current}`
+    : undefined;
 }
