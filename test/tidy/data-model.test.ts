@@ -41,6 +41,7 @@ const writers = [
   "swarmd/core/backups/saved-objects.ts",
   "swarmd/core/backups/successors.ts",
   "swarmd/core/local-data/copy-reports.ts",
+  "swarmd/core/local-data/departures.ts",
   "swarmd/core/local-data/forgotten-copies.ts",
   "swarmd/core/local-data/left-paths.ts",
   "swarmd/core/local-data/path-reports.ts",

@@ -109,7 +109,14 @@ class TestNode {
     };
     const options = { disk: { ...disk, copy }, engine, clock: this.clock, tasks: () => this.tasks };
     this.#process = new NodeProcess({ ...options, beforeChange: () => this.#crashes() });
-    const response = { changes: [], kept: [], released: [], stacks: {}, leftPaths: [] };
+    const response = {
+      changes: [],
+      kept: [],
+      released: [],
+      stacks: {},
+      leftPaths: [],
+      departed: [],
+    };
     void this.#process.volumes.reporter.connected({ reportCopies: async () => response });
   }
 

@@ -904,6 +904,9 @@ export const messages: Readonly<Record<string, string>> = {
 3 image string
 4 registry_auth string
 5 container string`,
+  Departure: `swarmkit.extension.v1.Departure
+1 hostname string
+2 recorded_at double`,
   DeploymentReport: `swarmkit.extension.v1.DeploymentReport
 1 event DeploymentReportEvent
 2 stack string
@@ -1310,7 +1313,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 targets string map
 6 subpaths string map
 7 service_id string
-8 adopted_by string`,
+8 adopted_by string
+9 departures Departure map`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string
@@ -2124,7 +2128,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 kept string repeated
 4 released string repeated
 5 stacks bool map
-6 left_paths string repeated`,
+6 left_paths string repeated
+7 departed LastMounts repeated`,
   ReportDrainedRequest: `swarmkit.extension.v1.ReportDrainedRequest
 1 task_ids string repeated`,
   ReportDrainedResponse: `swarmkit.extension.v1.ReportDrainedResponse`,

@@ -1623,6 +1623,14 @@ export interface DebugTaskRequest extends Message {
   readonly container: string;
 }
 
+/** What the managers have told a node about a directory that its slot has left. */
+export interface Departure extends Message {
+  /** The host that has the slot's directory now. */
+  readonly hostname: string;
+  /** When the leader last changed the directory's record, in Unix milliseconds. */
+  readonly recordedAt: number;
+}
+
 /** Tells the leader how far a deployment is. A deployment without a report for 30 seconds counts as abandoned. */
 export interface DeploymentReport extends Message {
   readonly event: DeploymentReportEvent;
@@ -2535,6 +2543,8 @@ export interface LastMounts extends Message {
   readonly serviceId: string;
   /** Set if the task has anonymous volumes that this stack has adopted from Compose. */
   readonly adoptedBy: string;
+  /** By host path, where the slot's directory has gone since. */
+  readonly departures: Readonly<Record<string, Departure>>;
 }
 
 /** The copy to hold. */
@@ -4314,6 +4324,8 @@ export interface ReportCopiesResponse extends Message {
   readonly stacks: Readonly<Record<string, boolean>>;
   /** The host directories that a replica has left while they had no files, and that the next report must describe. */
   readonly leftPaths: readonly string[];
+  /** The request's `last_mounts` that have new departures, which the node must store. */
+  readonly departed: readonly LastMounts[];
 }
 
 /** Identifies draining tasks. */
@@ -5762,6 +5774,7 @@ export interface MessageTypes {
   readonly CsiVolumeCapabilityBlockVolume: CsiVolumeCapabilityBlockVolume;
   readonly CsiVolumeCapabilityMountVolume: CsiVolumeCapabilityMountVolume;
   readonly DebugTaskRequest: DebugTaskRequest;
+  readonly Departure: Departure;
   readonly DeploymentReport: DeploymentReport;
   readonly DetachNetworkRequest: DetachNetworkRequest;
   readonly DetachNetworkResponse: DetachNetworkResponse;

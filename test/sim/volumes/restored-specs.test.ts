@@ -297,6 +297,7 @@ test.each([
   { how: "move", isLater: false },
   { how: "move back", isLater: true },
   { how: "move to a host that is down", isLater: true },
+  { how: "move, unknown to the first host, to one that is down", isLater: true },
   { how: "restore", isLater: true },
   { how: "move", isLater: true, end: "service move db.1 NODE --no-copy" },
   { how: "move", isLater: false, end: "--timeout 120s backup restore db --node NODE" },
@@ -312,20 +313,28 @@ test.each([
   const [from, to] = how === "move back" ? [second, first] : [first, second];
   const earlier = how === "move back" ? await moveDirectory(world, from) : world.read();
   const snapshot = world.swarm.save();
-  if (how === "restore") await world.ctl(`backup restore db --node ${to}`);
+  const isUnknown = how.includes("unknown");
+  if (isUnknown) {
+    await world.do(`power-off ${from}`);
+    await world.wait(40_000);
+    world.hosts.find(({ name }) => name === to).node.write("/s/a", earlier[0]);
+    await world.ctl(`service move db.1 ${to} --no-copy`);
+  } else if (how === "restore") await world.ctl(`backup restore db --node ${to}`);
   else await moveDirectory(world, to);
   const later = world.write("later");
   await world.wait(5000);
   if (how.endsWith("down")) await world.do(`power-off ${to}`);
   const stamp = { ...world.swarm.controlContext(), index: 1 };
   world.swarm.restore(prepareSnapshot(snapshot, stamp));
+  if (isUnknown) await world.do(`power-on ${from}`);
   if (how.endsWith("down")) {
     while (world.view.find("node", { by: "all" }).every((it) => it.status.state !== "DOWN")) {
       expect(world.list()).toEqual([]);
       await world.wait(1000);
     }
     await world.wait(120_000);
-    expect(world.read()).toEqual(earlier);
+    if (isUnknown) expect(world.read()).toEqual(earlier);
+    else expect(world.list()).toEqual([]);
     await world.do(`power-on ${to}`);
   } else for (const { node } of world.hosts) node.restart();
   await world.wait(60_000);
@@ -338,4 +347,38 @@ test.each([
   await world.crash();
   expect(world.read()).toEqual(isLater ? later : earlier);
   expect(await world.ctl("volume ls --old")).toMatch(new RegExp(`/s/a .*${isLater ? from : to}`));
+});
+
+test("only the replica whose directory has moved waits for a host that is down, until the choice", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl("service create --name db --volume /s/a:/a box");
+  world.write("first");
+  const from = world.list()[0].host;
+  const to = world.hosts.find(({ name }) => name !== from).name;
+  await world.wait(5000);
+  await moveDirectory(world, to);
+  await world.wait(35_000);
+  await moveDirectory(world, from);
+  await world.wait(35_000);
+  // Neither host takes the return for a forgotten move.
+  expect(world.list().map(({ host }) => host)).toEqual([from]);
+  const returned = world.swarm.save();
+  await world.do(`power-off ${to}`);
+  const restore = async () => {
+    world.swarm.restore(prepareSnapshot(returned, { ...world.swarm.controlContext(), index: 1 }));
+    for (const { name, node } of world.hosts) if (name !== to) node.restart();
+    await world.wait(180_000);
+    return world.list().map(({ host }) => host);
+  };
+  expect(await restore()).toEqual([from]);
+  await world.do(`power-on ${to}`);
+  await world.wait(35_000);
+  await moveDirectory(world, to);
+  await world.wait(35_000);
+  await world.do(`power-off ${to}`);
+  expect(await restore()).toEqual([]);
+  await world.ctl(`volume choose /s/a --node ${from}`);
+  await world.wait(60_000);
+  expect(world.list().map(({ host }) => host)).toEqual([from]);
 });

@@ -186,7 +186,15 @@ class FakeConnection implements DispatcherConnection {
   async updateVolumeStatus(): Promise<void> {}
 
   async reportCopies(): ReturnType<DispatcherConnection["reportCopies"]> {
-    return { changes: [], isIncomplete: false, kept: [], released: [], stacks: {}, leftPaths: [] };
+    return {
+      changes: [],
+      isIncomplete: false,
+      kept: [],
+      released: [],
+      stacks: {},
+      leftPaths: [],
+      departed: [],
+    };
   }
 
   async announceShutdown(): Promise<void> {}

@@ -36,6 +36,7 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordAdoptedVolumes } from "./adopted-volumes.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
+import { listDeparted, recordDepartures } from "./departures.ts";
 import {
   lastMountsMax,
   noteForgottenCopy,
@@ -53,7 +54,14 @@ export const reportedCopiesMax = 5000;
 const copyCharactersMax = 4096;
 /** Each can take two writes, and a transaction has room for 200. */
 const changedCopiesMax = 90;
-const incomplete = { isIncomplete: true, kept: [], released: [], stacks: {}, leftPaths: [] };
+const incomplete = {
+  isIncomplete: true,
+  kept: [],
+  released: [],
+  stacks: {},
+  leftPaths: [],
+  departed: [],
+};
 
 export function reportCopies(
   request: ReportCopiesRequest,
@@ -85,6 +93,8 @@ export function reportCopies(
   if (lastMounts.length > lastMountsMax || !lastMounts.every(areValidMounts))
     return refuse("invalid-argument", "the report has too many tasks, or an invalid mount");
   if (
+    // The other steps may change the records whose age this one compares.
+    recordDepartures(transaction, node, lastMounts, changedCopiesMax / 3) ||
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
     recordBriefWriters(transaction, nodeId, request) ||
     recordReportedPaths(transaction, nodeId, request, changedCopiesMax) ||
@@ -125,6 +135,7 @@ export function reportCopies(
     ...listKeptVolumes(transaction, reported),
     stacks: findStacks(transaction, stacks, hostname),
     leftPaths: listLeftPaths(transaction, node),
+    departed: listDeparted(transaction, node, lastMounts),
   });
 }
 
@@ -170,8 +181,9 @@ function isValid(copy: CopyRecord): boolean {
   return isSmall && isVolumeName(name) && copyStates.includes(state) && dataId !== "";
 }
 
-function areValidMounts({ adoptedBy, service, targets }: LastMounts): boolean {
-  return [[adoptedBy, service], ...Object.entries(targets)].every((it) =>
+function areValidMounts({ adoptedBy, departures, service, targets }: LastMounts): boolean {
+  const hostnames = Object.values(departures).map(({ hostname }) => hostname);
+  return [[adoptedBy, service], hostnames, ...Object.entries(targets)].every((it) =>
     it.every((text) => text.length <= copyCharactersMax),
   );
 }

@@ -93,7 +93,7 @@ export function recordLaterData(
   return later.length > 0;
 }
 
-/** Any node may have a later copy of a directory, which the earlier host cannot know. */
+/** Any node may have a later copy of a directory, of which the earlier host may not have heard. */
 export function awaitNodeReports(tx: WriteTransaction): void {
   if (findResources(tx, directoryRecords, "").length === 0) return;
   const unreported = { state: "UNKNOWN", message: unreportedMessage } as const;
@@ -118,14 +118,22 @@ export function recordLaterHost(
       .map(([name, target]) => ({ service, slot, name, target }))
       .filter((it) => isLaterHost(tx, it, last.createdAt, node) && hasMount(service, tx, it));
   });
-  for (const data of later.slice(0, countMax)) {
-    const key = toDirectoryKey(tx, slotOfService(data.service, data.slot), data.name);
-    const known = findRecord(tx, directoryRecords, key)?.rivalHostnames ?? [];
-    const rivalHostnames = [...known, toHostName(node).hostname];
-    changeRecord(tx, directoryRecords, key, { rivalHostnames });
-    rejectStale(tx, data, node.id);
-  }
+  for (const data of later.slice(0, countMax))
+    addRival(tx, data, toHostName(node).hostname, node.id);
   return later.length > 0;
+}
+
+/** `hostname` may have the slot's later directory, according to the report of `nodeId`. */
+export function addRival(
+  tx: WriteTransaction,
+  data: Forgotten,
+  hostname: string,
+  nodeId: string,
+): void {
+  const key = toDirectoryKey(tx, slotOfService(data.service, data.slot), data.name);
+  const known = findRecord(tx, directoryRecords, key)?.rivalHostnames ?? [];
+  changeRecord(tx, directoryRecords, key, { rivalHostnames: [...known, hostname] });
+  rejectStale(tx, data, nodeId);
 }
 
 /** `createdAt` is that of a task which the swarm does not know. The record may have changed since the restore. */
@@ -177,7 +185,12 @@ function listStale(view: ReadView, data: Forgotten, nodeId: string): readonly Ta
  * Any node can name any service, and a host may come from another swarm that has one of that name. Only a node that has had
  * a task of the service knows its ID. A service that the lost history has recreated counts where the slot has been before.
  */
-function mayHaveRun(view: ReadView, last: LastMounts, service: Service, nodeId: string): boolean {
+export function mayHaveRun(
+  view: ReadView,
+  last: LastMounts,
+  service: Service,
+  nodeId: string,
+): boolean {
   if (last.serviceId === service.id) return true;
   const { slots, volumes } = listDataOn(view, nodeId);
   const isOfSlot = (it: Pick<Task, "serviceId" | "slot">): boolean =>
@@ -262,7 +275,11 @@ function isUnmounted(view: ReadView, data: Forgotten): boolean {
   return !listVersions(view, service).some((version) => hasMount(version, view, data));
 }
 
-function hasMount(version: Service, view: ReadView, { name, slot, subpath }: Forgotten): boolean {
+export function hasMount(
+  version: Service,
+  view: ReadView,
+  { name, slot, subpath }: Forgotten,
+): boolean {
   const hasSubpath = (source: string): boolean =>
     (version.spec.task.container?.mounts ?? []).some(
       (it) => it.source === source && (it.volumeOptions?.subpath ?? "") === subpath,

@@ -42,7 +42,7 @@ export interface CopyIndex {
 export interface CopyReporterOptions {
   readonly markers: Pick<VolumeMarkers, "list" | "apply">;
   readonly directories: Pick<DirectoryGuard, "confirm" | "describe" | "include">;
-  readonly lastMounts: Pick<LastMountsFile, "list">;
+  readonly lastMounts: Pick<LastMountsFile, "list" | "noteDepartures">;
   readonly listImageVolumes: () => readonly ImageVolumes[];
   /** The volumes and paths that are not reported as empty, because their data is in memory. */
   readonly listUnsaved?: () => ReadonlySet<string>;
@@ -187,6 +187,7 @@ export class CopyReporter {
       if (response === undefined) return;
       for (const change of response.changes) await markers.apply(change, signal);
       if (response.changes.length > 0 || response.isIncomplete) continue;
+      await this.#options.lastMounts.noteDepartures(response.departed);
       this.#reportedCount = copies.length;
       this.#hasReportedEmpty = empty.length > 0;
       directories.confirm(paths);

@@ -39,6 +39,7 @@ export class LastMountsFile {
       serviceId: it.serviceId ?? "",
       subpaths: it.subpaths ?? {},
       adoptedBy: it.adoptedBy ?? "",
+      departures: it.departures ?? {},
     }));
   }
 
@@ -48,11 +49,25 @@ export class LastMountsFile {
     if (readKeepLabel(task) === undefined || jobIteration !== undefined) return;
     const createdAt = meta.createdAt ? fromTimestamp(meta.createdAt) : 0;
     const service = serviceAnnotations.name;
+    const mounts = { service, serviceId, slot, taskId, createdAt, ...listMounts(task) };
     await this.#lock
-      .run(() => this.#store({ service, serviceId, slot, taskId, createdAt, ...listMounts(task) }))
+      .run(() => this.#store({ ...mounts, departures: {} }))
       .catch((error: unknown) =>
         this.#log.warn("cannot note a task's mounts", { taskId, error: messageOf(error) }),
       );
+  }
+
+  /** Ignores a slot that has started another task here since the report. Never rejects. */
+  async noteDepartures(departed: readonly LastMounts[]): Promise<void> {
+    for (const { departures, service, slot, taskId } of departed)
+      await this.#lock
+        .run(async () => {
+          const old = (await this.#load())[slotKey(service, slot)];
+          if (old?.taskId === taskId) await this.#store({ ...old, departures });
+        })
+        .catch((error: unknown) =>
+          this.#log.warn("cannot note a task's mounts", { taskId, error: messageOf(error) }),
+        );
   }
 
   async #store(mounts: LastMounts): Promise<void> {
