@@ -115,13 +115,13 @@ test.each([{}, { mode: "global" }])(
 );
 
 test.each([
-  [["PGDATA=/home/pg"], "", "", false],
-  [["PG_MAJOR=17"], "-e PGDATA=/home/pg", "-c fsync=on", false],
+  [["PGDATA=/opt/pg"], "", "", false],
+  [["PG_MAJOR=17"], "-e PGDATA=/opt/pg", "-c fsync=on", false],
   [["PG_MAJOR=17"], "-e PGDATA=/pg/data", "", true],
   [["PG_MAJOR=17"], "-e PGDATA=/dev/shm/pg", "", true],
-  [["PGDATA=/home/pg"], "--mount-role /home/pg=scratch", "", true],
-  [["PGDATA=/home/pg"], "", "pg_receivewal", true],
-  [[], "-e PGDATA=/home/pg", "", true],
+  [["PGDATA=/opt/pg"], "--mount-role /opt/pg=scratch", "", true],
+  [["PGDATA=/opt/pg"], "", "pg_receivewal", true],
+  [[], "-e PGDATA=/opt/pg", "", true],
 ])("whether an image with %j, %j and %j starts on /pg is %s", async (env, flags, args, runs) => {
   const world = new AnonymousWorld();
   for (const { node } of world.hosts) node.imageEnv.set("server", env);

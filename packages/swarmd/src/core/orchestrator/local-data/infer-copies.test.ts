@@ -16,7 +16,8 @@ test.each([
   harness.create("node", aNode());
   harness.create("service", aService());
   const volumes = ["data", "{{.Service.Name}}-{{.Task.Slot}}"];
-  const slot = { serviceId, slot: 2, nodeId: "node-1", volumes, keptPaths: [], isIndexed };
+  const mounts = { volumes, keptPaths: [], readVolumes: [] };
+  const slot = { serviceId, slot: 2, nodeId: "node-1", ...mounts, isIndexed };
   harness.change((tx) => putRecord(tx, slotRecords, "web.2", slot));
   harness.batch(adoptSlots);
   harness.settle();
