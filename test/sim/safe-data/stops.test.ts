@@ -114,3 +114,14 @@ test.each(["keys:/c", "/c"])("an export of %s warns of its running writer", asyn
   const { stderr } = await run(`volume export ${volume} --output b.tar`);
   expect(stderr).toContain("lacks any data that is only in memory");
 });
+
+test("a move without a copy fails if the task's node goes down first, and can be repeated", async () => {
+  const { host, run, world } = await start();
+  const target = world.hosts.find((it) => it !== host);
+  const line = `service move shop_keys.1 ${target.name} --no-copy`;
+  await world.do(`power-off ${host.name}`);
+  const stderr = expect.stringContaining("went down before the task had stopped");
+  expect(await run(line)).toMatchObject({ exitCode: 1, stderr });
+  expect(await run(line)).toMatchObject({ exitCode: 0 });
+  expect(target.listRunning()).toHaveLength(1);
+});

@@ -8,7 +8,7 @@ export const hostNames = ["h1", "h2", "h3"];
 /** Each project directory has this file from the start. */
 export const singleFile = "app.db";
 
-export const methodLabels: Readonly<Record<string, object>> = {
+export const methodLabels: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   live: { "swarmkit.ts.backup-method": "live" },
   pause: { "swarmkit.ts.backup-method": "pause" },
   dump: { "swarmkit.ts.backup-command": "dump", "swarmkit.ts.restore-command": "load" },

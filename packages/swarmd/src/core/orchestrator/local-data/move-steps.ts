@@ -30,6 +30,9 @@ export type MoveStep =
 /** A dependency that is running counts only some seconds after its node or the leader has changed. */
 const dependencyWaitMs: Millis = 10_000;
 
+const lostWhileStopping =
+  "its node went down before the task had stopped; wait for that node, or make sure that it is off and move the task again";
+
 const waits: MoveStep = { waitsUntil: undefined };
 
 export function stepMove(world: MoveWorld, move: MoveRecord): MoveStep {
@@ -47,13 +50,8 @@ export function stepMove(world: MoveWorld, move: MoveRecord): MoveStep {
       return place(world, move, members);
     case "copied":
       return stopSource(world, move, members);
-    case "stopping": {
-      const users = [...members.flatMap(({ others }) => others), ...findSourceUsers(world, move)];
-      const [refusal] = users.flatMap((task) => describeRefusedStop(task) ?? []);
-      if (refusal !== undefined) return abort(world, members, `the task ${refusal}`);
-      if (users.some((task) => mayRun(world.transaction, task))) return waits;
-      return { changes: { phase: copiesVolumes(move) ? "syncing" : "synced" } };
-    }
+    case "stopping":
+      return awaitStop(world, move, members);
     case "synced":
       return release(world, move, members);
     default:
@@ -119,6 +117,20 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
     setDesiredState(transaction, task.id, "SHUTDOWN");
   }
   return { changes: { phase: "stopping" } };
+}
+
+function awaitStop(world: MoveWorld, move: MoveRecord, members: readonly Member[]): MoveStep {
+  const { transaction } = world;
+  const own = members.flatMap(({ others }) => others);
+  const users = [...own, ...findSourceUsers(world, move)];
+  const [refusal] = users.flatMap((task) => describeRefusedStop(task) ?? []);
+  if (refusal !== undefined) return abort(world, members, `the task ${refusal}`);
+  // Only a user who knows that the node is lost can give up its task.
+  const isStuck = (task: Task): boolean =>
+    mayRun(transaction, task) && isNodeLost(transaction.get("node", task.nodeId));
+  if (move.skipsCopy && own.some(isStuck)) return abort(world, members, lostWhileStopping);
+  if (users.some((task) => mayRun(transaction, task))) return waits;
+  return { changes: { phase: copiesVolumes(move) ? "syncing" : "synced" } };
 }
 
 /** Omits global services, which can only be reading. */
