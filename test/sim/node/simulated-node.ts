@@ -407,6 +407,7 @@ export class SimulatedNode implements MemoryHost {
     const path = route.replace(/^\/v[\d.]+/, "");
     if (path === "/version") return reply({ ApiVersion: "1.41" });
     if (path === "/networks") return reply([]);
+    if (/^\/containers\/[^/]+\/top$/.test(path)) return reply({ Processes: null });
     if (path === "/volumes" || path === "/system/df")
       return reply({ Volumes: [...this.#engine.volumes.values()] });
     if (path === "/containers/json") {
