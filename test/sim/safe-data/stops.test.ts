@@ -12,10 +12,10 @@ function toFiles(replicas: number, mount: string): Record<string, string> {
 }
 
 /** Deploys a Redis. The later commands have a file with no replicas. */
-async function start(mount = "keys:/c") {
+async function start(mount = "keys:/c", isProtected = true) {
   const scenario = new Scenario(1);
   const { world } = scenario;
-  await scenario.do("safe");
+  if (isProtected) await scenario.do("safe");
   const run = (line: string, replicas = 0) => world.run({ line, files: toFiles(replicas, mount) });
   expect(await run(deploy, 1)).toMatchObject({ exitCode: 0 });
   const listRunning = () => world.hosts.flatMap((it) => it.listRunning().map(({ id }) => id));
@@ -34,6 +34,13 @@ test.each(removals)("%s returns when the task has stopped", async (line) => {
   host.agent.refuseStop = () => (world.swarm.now < savedAt ? "saving" : undefined);
   expect(await run(line)).toMatchObject({ exitCode: 0 });
   expect(listRunning()).toEqual([]);
+});
+
+test.each(removals.slice(0, 3))("with Docker's defaults, %s does not wait", async (line) => {
+  const { host, id, listRunning, run } = await start("keys:/c", false);
+  host.agent.refuseStop = () => "has a long grace period";
+  expect(await run(`${line} --timeout 60s`)).toMatchObject({ exitCode: 0 });
+  expect(listRunning()).toEqual([id]);
 });
 
 test.each(removals)("%s names a task whose node goes down", async (line) => {

@@ -2,8 +2,8 @@ import { submit } from "../../operations/admission.ts";
 import { adviseRestore } from "../../operations/backups/advise-restore.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
-import { hasProtectedData } from "../../operations/local-data/image-volumes.ts";
 import { removeEach } from "../../operations/remove-each.ts";
+import { hasProtectedData } from "../../operations/rollout/stopping-tasks.ts";
 import { awaitGone } from "../../stack/apply/await-gone.ts";
 
 export const serviceRemove: AnyCommand = defineCommand<{ readonly detach: boolean }>({

@@ -10,7 +10,7 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
-import { hasProtectedData } from "../../operations/local-data/image-volumes.ts";
+import { hasProtectedData } from "../../operations/rollout/stopping-tasks.ts";
 import { prepareRelease } from "../../stack/adopt/release-names.ts";
 import { awaitGone } from "../../stack/apply/await-gone.ts";
 import { DeploymentLease } from "../../stack/apply/deployment-lease.ts";

@@ -3,8 +3,8 @@ import { savesSnapshots } from "@swarmkit/spec/data-model";
 import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
-import { hasProtectedData } from "../../operations/local-data/image-volumes.ts";
 import { removeEach } from "../../operations/remove-each.ts";
+import { hasProtectedData } from "../../operations/rollout/stopping-tasks.ts";
 
 export const taskRemove: AnyCommand = defineCommand<object>({
   summary: "Remove tasks immediately; their services replace them",

@@ -57,12 +57,6 @@ export function keepsVolumes({ annotations }: Task): boolean {
   return readLabel(annotations.labels, taskMarkers.keepsVolumes) !== undefined;
 }
 
-/** The spec of such a task also lists the volumes of its image. */
-export function hasProtectedData(task: Task): boolean {
-  const mounts = task.spec.container?.mounts ?? [];
-  return keepsVolumes(task) && mounts.some(({ readonly, type }) => !readonly && type !== "TMPFS");
-}
-
 function findInTask(
   main: RunningContainer,
   listed: readonly ListedContainer[],

@@ -1,8 +1,10 @@
-// A command that stops tasks is complete only when they have stopped, because the user's next step may read their files.
+// A command that stops tasks with protected data is complete only when they have stopped, because the user's next step may
+// read their files.
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted, mayBeRunning } from "@swarmkit/spec";
 import { hostFaultsOf, isEngineFault } from "@swarmkit/spec/fitness";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import {
   adviseRefusedStop,
   describeRefusedStop,
@@ -14,6 +16,12 @@ import { CliError } from "../../base/errors.ts";
 import { nodeName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
+
+/** The spec of such a task also lists the volumes of its image. */
+export function hasProtectedData({ annotations, spec }: Task): boolean {
+  if (readLabel(annotations.labels, taskMarkers.keepsVolumes) === undefined) return false;
+  return (spec.container?.mounts ?? []).some(({ readonly, type }) => !readonly && type !== "TMPFS");
+}
 
 /** Adjusts the verdict for the tasks that must stop. */
 export function judgeStops(view: ServiceView, verdict: Verdict): Verdict {
@@ -53,10 +61,10 @@ function canConfirmStop(node: Node | undefined): boolean {
   return !hostFaultsOf(node.description?.engine).some(isEngineFault);
 }
 
-/** Returns the tasks that may still run although their slots are gone. */
+/** Returns the tasks that may still write protected data although their slots are gone. */
 function listSurplus({ service, tasks }: ServiceView): readonly Task[] {
   const isEmpty = service?.spec.replicated?.replicas === 0;
-  return tasks.filter(
-    (task) => mayBeRunning(task) && (isEmpty ? !isWanted(task) : task.desiredState === "REMOVE"),
-  );
+  return tasks
+    .filter((task) => (isEmpty ? !isWanted(task) : task.desiredState === "REMOVE"))
+    .filter((task) => mayBeRunning(task) && hasProtectedData(task));
 }
