@@ -132,3 +132,15 @@ test("a move without a copy fails if the task's node goes down first, and can be
   expect(await run(line)).toMatchObject({ exitCode: 0 });
   expect(target.listRunning()).toHaveLength(1);
 });
+
+test("a refusal to stop does not outlast the task's node", async () => {
+  const { host, run, world } = await start();
+  const target = world.hosts.find((it) => it !== host);
+  host.agent.refuseStop = () => refusal;
+  await run("service update shop_keys --force");
+  await world.do(`power-off ${host.name}`);
+  await world.wait(120_000);
+  const { exitCode, stderr } = await run(`service move shop_keys.1 ${target.name} --no-copy`);
+  expect(exitCode, stderr).toBe(0);
+  expect(target.listRunning()).toHaveLength(1);
+});

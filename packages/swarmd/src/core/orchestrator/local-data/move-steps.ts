@@ -122,14 +122,14 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
 function awaitStop(world: MoveWorld, move: MoveRecord, members: readonly Member[]): MoveStep {
   const { transaction } = world;
   const own = members.flatMap(({ others }) => others);
-  const users = [...own, ...findSourceUsers(world, move)];
+  const users = [...own, ...findSourceUsers(world, move)].filter((it) => mayRun(transaction, it));
   const [refusal] = users.flatMap((task) => describeRefusedStop(task) ?? []);
   if (refusal !== undefined) return abort(world, members, `the task ${refusal}`);
   // Only a user who knows that the node is lost can give up its task.
   const isStuck = (task: Task): boolean =>
-    mayRun(transaction, task) && isNodeLost(transaction.get("node", task.nodeId));
-  if (move.skipsCopy && own.some(isStuck)) return abort(world, members, lostWhileStopping);
-  if (users.some((task) => mayRun(transaction, task))) return waits;
+    own.includes(task) && isNodeLost(transaction.get("node", task.nodeId));
+  if (move.skipsCopy && users.some(isStuck)) return abort(world, members, lostWhileStopping);
+  if (users.length > 0) return waits;
   return { changes: { phase: copiesVolumes(move) ? "syncing" : "synced" } };
 }
 
