@@ -122,6 +122,8 @@ test.each([
   [["PGDATA=/opt/pg"], "--mount-role /opt/pg=scratch", "", true],
   [["PGDATA=/opt/pg"], "", "pg_receivewal", true],
   [[], "-e PGDATA=/opt/pg", "", true],
+  [[], "-e PGDATA=/opt/pg -e PG_VERSION=17", "", true],
+  [["PG_MAJOR=17", "PG_VERSION=17.2"], "-e PGDATA=/opt/pg -e PG_MAJOR=17", "", false],
 ])("whether an image with %j, %j and %j starts on /pg is %s", async (env, flags, args, runs) => {
   const world = new AnonymousWorld();
   for (const { node } of world.hosts) node.imageEnv.set("server", env);

@@ -39,8 +39,9 @@ export async function admitDatabase(
   const [mount] = mounts
     .filter((it) => isWithin(path, pathKeyOf(it.target)))
     .sort((left, right) => pathKeyOf(right.target).length - pathKeyOf(left.target).length);
-  // Other programs can get the variable from a shared file.
-  const isPostgres = !isStated || all.some((it) => /^PG_(MAJOR|VERSION)=/.test(it));
+  // Other programs can get these variables from a shared file, so only the image's count.
+  const isPostgres =
+    !isStated || all.some((it) => /^PG_(MAJOR|VERSION)=/.test(it) && !env.includes(it));
   if (mount === undefined) return isPostgres ? checkUnmounted(task, path) : undefined;
   if (isStated || findStatedDirectory(task.spec) !== "") return;
   if (mount.readonly || isScratch(task, mount)) return;
