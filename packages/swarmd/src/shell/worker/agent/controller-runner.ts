@@ -195,7 +195,8 @@ export class ControllerRunner {
       await volumes?.start(parsed, signal);
       signal.throwIfAborted();
     }
-    if (call === "shutdown" && controller.save) await controller.save(task, signal);
+    if ((call === "shutdown" || call === "remove") && controller.save)
+      await controller.save(task, signal, call === "remove");
     if (call === "remove" && readKeepLabel(task) !== undefined) await volumes?.release(task.id);
     if (call === "restart") {
       if (!controller.restart || !dependencies) throw new Error("the task cannot be restarted");

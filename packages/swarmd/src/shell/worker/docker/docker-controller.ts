@@ -198,8 +198,8 @@ export class DockerController implements Controller {
     return this.#servers.findUnsaved(task, signal);
   }
 
-  save(task: Task, signal: AbortSignal): Promise<void> {
-    return this.#servers.save(task, signal);
+  save(task: Task, signal: AbortSignal, isRemoval?: boolean): Promise<void> {
+    return this.#servers.save(task, signal, isRemoval);
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {

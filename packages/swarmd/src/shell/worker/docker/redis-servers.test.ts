@@ -4,6 +4,9 @@ import { taskMarkers } from "@swarmkit/spec/labels";
 import { redisExit } from "@swarmkit/spec/redis";
 import { expect, test } from "vitest";
 import { systemClock } from "../../base/clock.ts";
+import { silentLogger } from "../../base/log.ts";
+import { ControllerRunner } from "../agent/controller-runner.ts";
+import type { Executor } from "../executor/port.ts";
 import { UnsavedData } from "../local-data/unsaved-data.ts";
 import type { Engine } from "./engine.ts";
 import { RedisServers } from "./redis-servers.ts";
@@ -18,16 +21,14 @@ const running = getCodec("Task").create({
   desiredState: "SHUTDOWN",
 });
 
-const lostLabels = { ...running.annotations.labels, [taskMarkers.lost]: "true" };
-
 /** The container runs Redis behind a shell, and the command to save exits with the code. */
-function serversWith(ExitCode: number): RedisServers {
+function serversWith(ExitCode: number, steps: string[] = []): RedisServers {
   const Mounts = [{ Destination: "/data", RW: true }];
   const engine = {
     listContainers: async () => [{ Command: "start", Image: "mycache", Mounts, State: "running" }],
     listProcesses: async () => ({ Processes: [["sh start"], ["redis-server *:6379"]] }),
     createExec: async () => "exec",
-    runExec: async () => undefined,
+    runExec: async () => void steps.push("save"),
     findExec: async () => ({ ExitCode }),
   };
   return new RedisServers({ clock: systemClock, engine: engine as unknown as Engine });
@@ -42,11 +43,28 @@ test.each(["SHUTDOWN", "REMOVE"] as const)("a failed save holds a %s", async (de
 test.each<[number, Partial<Task>]>([
   [0, {}],
   [redisExit.unreachable, {}],
-  [redisExit.failed, { annotations: { ...running.annotations, labels: lostLabels } }],
   [redisExit.failed, { desiredState: "RUNNING" }],
   [redisExit.failed, { annotations: { ...running.annotations, labels: {} } }],
 ])("after exit code %i, a task with %j stops", async (code, changes) => {
   await expect(serversWith(code).save({ ...running, ...changes }, signal)).resolves.toBeUndefined();
+});
+
+test.each([0, redisExit.failed])("a deleted task is told to save once (%i)", async (code) => {
+  const steps: string[] = [];
+  const servers = serversWith(code, steps);
+  const controller = {
+    save: servers.save.bind(servers),
+    remove: async () => void steps.push("remove"),
+  };
+  const outcome = await new Promise((resolve) =>
+    new ControllerRunner({
+      executor: { controller: () => controller } as unknown as Executor,
+      describe: async () => ({ hostname: "host" }),
+      log: silentLogger,
+      finished: (_id, _call, it) => resolve(it),
+    }).run({ task: { ...running, desiredState: "RUNNING" }, call: "remove" }),
+  );
+  expect([outcome, steps]).toMatchObject([{ type: "done" }, ["save", "remove"]]);
 });
 
 test.each([

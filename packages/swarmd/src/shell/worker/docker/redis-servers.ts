@@ -1,7 +1,6 @@
-// Finds the Redis and Valkey servers of a protected task, and has them write their keys before a planned stop.
+// Finds the Redis and Valkey servers of a protected task, and has them write their keys before a planned stop or a removal.
 
 import type { Task } from "@swarmkit/proto/types";
-import { taskMarkers } from "@swarmkit/spec/labels";
 import { isPod } from "@swarmkit/spec/pods";
 import {
   planRedisSave,
@@ -27,6 +26,8 @@ const answerMsMax: Millis = 10_000;
 const saveMsMax: Millis = 30 * 60_000;
 /** A stop cannot be canceled, so it returns this often to learn that its task has been deleted. */
 const turnMsMax: Millis = 3000;
+/** A removal cannot be refused, so the server gets only Docker's default grace period. */
+const removalMsMax: Millis = 10_000;
 /** Each attempt forks the server, and fills what is left of its disk. */
 const retryMs: Millis = 5000;
 /** An entry point can take minutes to start the server. */
@@ -76,20 +77,19 @@ export class RedisServers {
   }
 
   /** See `Controller.save`. */
-  async save(task: Task, signal: AbortSignal): Promise<void> {
-    const { annotations, desiredState, status } = task;
+  async save(task: Task, signal: AbortSignal, isRemoval = false): Promise<void> {
+    const { desiredState, status } = task;
     if (readKeepLabel(task) === undefined || status.state !== "RUNNING" || this.#isSaved) return;
-    if (desiredState !== "SHUTDOWN" && desiredState !== "REMOVE") return;
-    // A lost task may have a successor already.
-    const mayWait = !(taskMarkers.lost in annotations.labels);
-    if (!mayWait && this.#failure !== undefined) return;
+    const isPlanned = desiredState === "SHUTDOWN" || desiredState === "REMOVE";
+    if (isRemoval ? this.#failure !== undefined : !isPlanned) return;
     if (this.#failure === undefined || this.#clock.now() >= this.#failure.at + retryMs)
-      this.#saving ??= this.#saveAll(task, mayWait).finally(() => {
+      this.#saving ??= this.#saveAll(task).finally(() => {
         this.#saving = undefined;
       });
-    if (this.#saving !== undefined) await waitAtMost(this.#clock, turnMsMax, this.#saving, signal);
+    const waitMs = isRemoval ? removalMsMax : turnMsMax;
+    if (this.#saving !== undefined) await waitAtMost(this.#clock, waitMs, this.#saving, signal);
     signal.throwIfAborted();
-    if (this.#isSaved || !mayWait) return;
+    if (this.#isSaved || isRemoval) return;
     const why = this.#failure && wireTexts.keysUnsaved.format(this.#failure.why);
     throw new ExecutorError("unavailable", why ?? "waiting for its data to be saved");
   }
@@ -99,15 +99,13 @@ export class RedisServers {
   }
 
   /** Never rejects. A server that has failed to save stays so while the engine cannot be asked. */
-  async #saveAll(task: Task, mayWait: boolean): Promise<void> {
+  async #saveAll(task: Task): Promise<void> {
     const { signal } = this.#closing;
     // A pod's other containers and its steps may still need the server.
     const request: RedisRequest = isPod(task.spec) ? "save" : "stop";
     let why: string | undefined;
     try {
       for (const container of await this.#list(task, signal)) {
-        // The stop signal reaches a server that is the only process, so a lost task need not wait.
-        if (!mayWait && container.processes?.length === 1) continue;
         const plan = planRedisSave(container, request);
         const result = plan && (await this.#run(container, plan, signal));
         if (result?.code === redisExit.failed) why ??= result.output;

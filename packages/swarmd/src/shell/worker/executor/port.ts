@@ -328,10 +328,10 @@ export interface Controller {
   /** Resolves with the container paths of the mounts whose data a running server has in memory. Never rejects. */
   findUnsaved?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * Precedes `shutdown`, and has a protected task's server write the data that it has in memory. Until that has succeeded,
-   * it throws a retryable error, unless the task is lost. `task` has the current desired state.
+   * Precedes `shutdown` and `remove`, and has a protected task's server write the data that it has in memory. Until that has
+   * succeeded, it throws a retryable error, except that a removal gets one attempt. `task` has the current desired state.
    */
-  save?(task: Task, signal: AbortSignal): Promise<void>;
+  save?(task: Task, signal: AbortSignal, isRemoval?: boolean): Promise<void>;
   /** Stops the task gracefully, and kills it after its grace period. Succeeds if the task does not exist. */
   shutdown(signal: AbortSignal): Promise<void>;
   /** Kills the task immediately. Succeeds if the task does not exist. */
