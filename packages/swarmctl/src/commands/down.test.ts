@@ -1,6 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
+import { wireTexts } from "@swarmkit/spec/text";
 import { expect, test } from "vitest";
 import { composeRisksStep, startSwarmdStep } from "../hosts/down/down-steps.ts";
 import { factMark } from "../hosts/facts/facts-script.ts";
@@ -227,6 +228,21 @@ test("the drain does not wait for the gateway's proxy", async () => {
   ];
   const { stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts: swarm.access });
   expect(stderr).toBe("w1: removed\n");
+});
+
+test("a host stays while its Redis cannot save its keys", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  const task = aRunningTask();
+  const status = { ...task.status, err: wireTexts.keysUnsaved.format("BGSAVE has failed") };
+  const output = JSON.stringify({ ...task, desiredState: "SHUTDOWN", status });
+  const run: typeof swarm.access.run = async (target, step) =>
+    step.script.includes("node ps")
+      ? { exitCode: 0, output, errors: "" }
+      : await swarm.access.run(target, step);
+  const hosts = { ...swarm.access, run };
+  const { exitCode, stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts });
+  expect([exitCode, listChanges(swarm)]).toEqual([1, ["m1: node update --availability drain"]]);
+  expect(stderr).toContain(`'swarmctl task rm ${task.id}'`);
 });
 
 function aRunningTask() {

@@ -1,6 +1,7 @@
 // Removes hosts from their swarm: drains them, demotes managers one at a time, and finally removes the nodes from what
 // remains of the swarm.
 import { isGatewayTask } from "@swarmkit/spec/gateway";
+import { adviseRefusedStop, describeRefusedStop, placeName } from "@swarmkit/spec/problems";
 import { inTurns } from "../../base/in-turns.ts";
 import { describeRemains, leaveStep, startSwarmdStep } from "../down/down-steps.ts";
 import type { DownPlan } from "../down/plan-down.ts";
@@ -8,7 +9,7 @@ import { isLocal } from "../up/desired-host.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager } from "../up/swarm-node.ts";
 import type { DownManager } from "./down-manager.ts";
-import type { Failure } from "./host-error.ts";
+import { type Failure, HostError } from "./host-error.ts";
 import type { HostRunner, RunContext } from "./host-runner.ts";
 import { hostsAtOnceMax } from "./survey-hosts.ts";
 
@@ -87,7 +88,7 @@ export class DownRun {
     }
   }
 
-  /** Returns the hosts that still run tasks when the time is up. */
+  /** Returns the hosts that still run tasks when the time is up. Throws HostError if leaving would lose a task's data. */
   async #awaitDrain(
     helper: DownManager,
     members: readonly SurveyedHost[],
@@ -102,6 +103,11 @@ export class DownRun {
       const busy = members.filter((host) =>
         running.some(({ nodeId }) => nodeId === nodeIdOf(host)),
       );
+      const held = running.find(describeRefusedStop);
+      if (held !== undefined) {
+        const why = `${placeName(held, held.slot === 0)} ${held.status.err}`;
+        throw new HostError({ what: "cannot drain", why, remedy: adviseRefusedStop(held) });
+      }
       if (busy.length === 0 || this.#context.now() >= endMs) return busy;
       await this.#runner.pause(pollIntervalMs);
     }
