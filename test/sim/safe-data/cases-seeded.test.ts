@@ -53,6 +53,11 @@ test.each([
     784369,
     "wait 1; safe; file accept db /a=spare:ro /b=own:ro; file accept web /a=own /c=part:ro method=dump roles=/a=scratch; rejoin h1",
   ],
+  [
+    "a reader starts on a new directory inside that of a writer, which may have replaced it",
+    801704,
+    "wait 1; files h1 /srv/files/sub; file accept db /a=own /b=/srv/files roles=/a=scratch; flags accept solo /a=/srv/files/sub:ro /c=own roles=/b=shared; safe; exchange /srv/files/sub; crash solo",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

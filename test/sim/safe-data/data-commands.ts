@@ -2,8 +2,9 @@
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import { findHoldReason, hasCanaries } from "../../../packages/spec/src/releases/holds.ts";
 import { toArchive } from "../node/memory-programs.ts";
-import { keyOf, overlaps, type Sight } from "./replica-oracle.ts";
+import { keyOf, type Sight } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
+import { overlaps } from "./sources.ts";
 import type { Manner, User } from "./user.ts";
 import { Violation } from "./violation.ts";
 

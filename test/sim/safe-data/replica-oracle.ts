@@ -1,5 +1,6 @@
 // Judges what replicas see. It imports nothing from the product, and knows only the files that each replica has written or
 // read at each container path, and what the user has consented to. Each write is a file with a name of its own.
+import { isBelow, overlaps } from "./sources.ts";
 import { Violation } from "./violation.ts";
 
 export interface Disks {
@@ -89,6 +90,8 @@ export class ReplicaOracle {
   readonly #separate = new Set<string>();
   readonly #rejoined = new Set<string>();
   readonly #unreported = new Set<string>();
+  /** `HOST PATH` for each directory that has been renamed. */
+  readonly #renamed = new Set<string>();
   #isProtecting = false;
 
   constructor(disks: Disks, roleOf: RoleOf, stillWrites: (sight: Sight) => boolean) {
@@ -178,6 +181,7 @@ export class ReplicaOracle {
 
   /** The host has renamed a directory, which the running containers keep. */
   renamed(host: string, from: string, to: string): void {
+    this.#renamed.add(`${host} ${from}`);
     for (const container of this.#running)
       for (const mount of container.host === host ? container.mounts : [])
         if (isBelow(mount.location, from)) mount.location = to + mount.location.slice(from.length);
@@ -367,7 +371,9 @@ export class ReplicaOracle {
     const writers = this.sights
       .filter((it) => it.isWritable && this.#stillWrites(it))
       .filter((it) => placeOn(it.host) === placeOn(host ?? it.host));
-    return isWritable || writers.some((it) => overlaps(it.source, source));
+    // A writer around a directory may replace it, as with a site's build, and nobody can tell who has renamed it.
+    const matches = this.#renamed.has(`${host} ${source}`) ? isBelow : overlaps;
+    return isWritable || writers.some((it) => matches(it.source, source));
   }
 
   #compare(before: Sight, after: Sight | undefined): void {
@@ -485,14 +491,6 @@ export class ReplicaOracle {
 
 export function keyOf({ replica, path }: Pick<Sight, "path" | "replica">): string {
   return `${replica}:${path}`;
-}
-
-export function overlaps(one: string, other: string): boolean {
-  return one !== "" && other !== "" && (isBelow(one, other) || isBelow(other, one));
-}
-
-function isBelow(path: string, parent: string): boolean {
-  return `${path}/`.startsWith(`${parent}/`);
 }
 
 function describe({ host, source }: Sight): string {

@@ -19,8 +19,9 @@ import { sharePath } from "../volumes/task-mounts.ts";
 import { imageVolume, readChange, resolveSource, stack, toCommand } from "./changes.ts";
 import { DataCommands } from "./data-commands.ts";
 import { keepData, recover } from "./recovery.ts";
-import { overlaps, type Sight } from "./replica-oracle.ts";
+import type { Sight } from "./replica-oracle.ts";
 import { ReplicaWorld } from "./replica-world.ts";
+import { overlaps } from "./sources.ts";
 import { type Manner, User } from "./user.ts";
 import { Violation } from "./violation.ts";
 
