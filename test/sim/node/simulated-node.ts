@@ -158,7 +158,7 @@ export class SimulatedNode implements MemoryHost {
     };
     agent.beforeSession = () => this.connect();
     agent.enter = (task, state) => {
-      if (state === "SHUTDOWN") return this.#containers.remove(task.id).then(() => undefined);
+      if (state === "SHUTDOWN") return this.#shutDown(task.id);
       return state === "READY" || state === "RUNNING" ? this.enter(task, state) : undefined;
     };
   }
@@ -348,6 +348,13 @@ export class SimulatedNode implements MemoryHost {
         if (--this.#changesUntilCrash === 0) this.restart();
       },
     });
+  }
+
+  async #shutDown(taskId: string): Promise<undefined> {
+    const { signal, volumes } = this.#process;
+    await orAborted(volumes.guard.stopping(taskId), signal).catch(() => undefined);
+    await this.#containers.remove(taskId);
+    return undefined;
   }
 
   /** An agent waits for a running task again after each change to it. */

@@ -34,3 +34,12 @@ test("a task that learns of the switch only with its removal leaves its files", 
   await scenario.do("wait 20");
   expect(world.disks.read("h1", "shop_db-anon.1.b.b49cd414")).not.toEqual([]);
 });
+
+test("a task that is told to keep its volumes and to stop at once leaves its files despite a prune", async () => {
+  const scenario = new Scenario(1);
+  const steps =
+    "safe; file accept db /a=anonymous image=store roles=/b=scratch replicas=2; wait 6; grpc db roles=none replicas=1; wait 6";
+  for (const step of steps.split("; ")) await scenario.do(step);
+  const { disks } = scenario.world;
+  expect(disks.hosts.flatMap((it) => disks.read(it, "shop_db-anon.2.b.b49cd414"))).not.toEqual([]);
+});

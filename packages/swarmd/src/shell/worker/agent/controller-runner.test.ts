@@ -80,6 +80,7 @@ test("an unexpected error is logged with its causes masked", async () => {
     redirect: fail,
     prepare: fail,
     start: fail,
+    stopping: async () => undefined,
     stopped: async () => undefined,
   });
   await call("prepare");

@@ -47,6 +47,8 @@ export interface VolumeGuard {
   start(task: Task, signal: AbortSignal): Promise<void>;
   /** Called for each running task, including one that an earlier process has started. */
   watch(task: Task, exit: Promise<unknown>, findUnsaved?: FindUnsaved): void;
+  /** Called before a task that keeps its volumes is stopped, after which a prune may remove its containers. Never rejects. */
+  stopping(taskId: string): Promise<void>;
   /**
    * Called whenever the task's containers may have stopped. A program can still write or delete files when it is told to
    * stop. The task's status waits for the result, which never rejects.
@@ -195,6 +197,7 @@ export class ControllerRunner {
       await volumes?.start(parsed, signal);
       signal.throwIfAborted();
     }
+    if (call === "shutdown" && readKeepLabel(task) !== undefined) await volumes?.stopping(task.id);
     if ((call === "shutdown" || call === "remove") && controller.save)
       await controller.save(task, signal, call === "remove");
     if (call === "remove" && readKeepLabel(task) !== undefined) await volumes?.release(task.id);

@@ -174,6 +174,22 @@ export class AnonymousVolumes {
     }
   }
 
+  /** A task can be told to keep its volumes and to stop in one message, without a successor that would examine it. Never rejects. */
+  async examineStopping(taskId: string): Promise<void> {
+    const { log, signal, tasks } = this.#options;
+    const task = tasks().find(({ id }) => id === taskId);
+    if (task === undefined || readKeepLabel(task) === this.#seen.get(taskId)?.label) return;
+    try {
+      await this.#withPledges((pledges) => this.#examine(task, pledges, signal));
+    } catch (error) {
+      if (!signal.aborted)
+        log.warn("cannot keep a stopping task's anonymous volumes", {
+          taskId,
+          error: messageOf(error),
+        });
+    }
+  }
+
   /** Must succeed before the task's volumes are removed. A container that still runs follows its renamed directory. */
   async release(taskId: string): Promise<void> {
     const { signal, tasks } = this.#options;
@@ -270,7 +286,9 @@ export class AnonymousVolumes {
       const volume = mounted.get(pathKeyOf(mount.target)) ?? mount.source;
       if (volume === mount.source) continue;
       // An earlier swarmd may have taken the files of a stopped task already.
-      if (isWanted(task) || (await this.#volumes.hasData(volume, signal)))
+      const mayWrite =
+        isWanted(task) || (await this.#listContainers(task.id, signal)).some(isActive);
+      if (mayWrite || (await this.#volumes.hasData(volume, signal)))
         await this.#pledge(task, mount, volume, pledges);
     }
     return all.filter((it) => keptOriginOf(it) === "image").map(({ target }) => target);

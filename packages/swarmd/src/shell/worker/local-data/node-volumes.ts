@@ -155,6 +155,7 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
         return markers.watch(anonymous.withKept(task), exit, watching);
       });
     },
+    stopping: (taskId) => anonymous.examineStopping(taskId),
     stopped: async (task) => {
       lookAgain(task);
       if (writesData(anonymous.withKept(task))) await reporter.confirmEmpty();
