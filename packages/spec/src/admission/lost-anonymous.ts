@@ -95,16 +95,15 @@ export function isAnonymous(mount: Mount): boolean {
 /** Whether the volume that takes the mount's path starts with its files. */
 export function passesFilesOn(mount: Mount, spec: ServiceSpec, proposal: Proposal): boolean {
   const next = findSuccessor(mount, spec);
-  if (next && next.source === takenOverBy(mount))
-    return (
-      awaitsFiles(proposal.state, spec, mount) && !mayHaveUnreportedFiles(mount, spec, proposal)
-    );
+  const origin = takenOverBy(mount);
+  if (origin !== undefined && mayHaveUnreportedFiles(mount, spec, proposal)) return false;
+  if (next && next.source === origin) return awaitsFiles(proposal.state, spec, mount);
   const source = next && takenOverBy(next);
-  if (!next || !source || (source !== mount.source && source !== takenOverBy(mount))) return false;
+  if (!next || !source || (source !== mount.source && source !== origin)) return false;
   return findTakeoverObstacle(proposal.state, spec, next, proposal.specs) === undefined;
 }
 
-/** A node may have seen the volume's first files since its last report, or start a task on it before it learns of the change. */
+/** A task may have written the volume's first files since its node's last report, or start before the node learns of the change. */
 function mayHaveUnreportedFiles(
   mount: Mount,
   spec: ServiceSpec,
@@ -112,7 +111,7 @@ function mayHaveUnreportedFiles(
 ): boolean {
   const [service] = state.find("service", { by: "name", name: spec.annotations.name });
   const isUnheard = ({ nodeId, status }: Task): boolean =>
-    (nodeId !== "" && compareTaskStates(status.state, "RUNNING") < 0) ||
+    (nodeId !== "" && compareTaskStates(status.state, "RUNNING") <= 0) ||
     facts.silentNodeIds?.includes(nodeId) === true;
   return state
     .find("task", { by: "service", serviceId: service?.id ?? "" })
