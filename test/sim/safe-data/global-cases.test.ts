@@ -1,5 +1,6 @@
 // Sequences about global writers that the generator has found, reduced to their essential steps.
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { Scenario } from "./scenario.ts";
 import { runSequence } from "./sequences.ts";
 
 test.each([
@@ -89,4 +90,60 @@ test("a risk does not say that a service on another node still mounts the files"
     "safe; file accept db /a=spare mode=global host=h2; flags accept solo /a=spare host=h1; flags script solo /a=own";
   const { world } = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(world.log.join("\n")).toContain("volume revert shop_spare --node h1");
+});
+
+const listOld = async (steps: string): Promise<readonly string[]> => {
+  const scenario = new Scenario(1);
+  for (const step of `${steps}; wait 10`.split("; ")) await scenario.do(step);
+  const { stdout } = await scenario.world.run({
+    line: "volume ls --old --format '{{.Name}} {{.Node}}'",
+  });
+  return stdout
+    .split("\n")
+    .filter((it) => /^(\/srv\/files|shop_own) /.test(it))
+    .map((it) => it.slice(-2));
+};
+
+describe.each([
+  ["/srv/files", "/srv/files"],
+  ["own", "shop_own"],
+])("a global writer's copies of %s", (word, name) => {
+  const written = `safe; file accept db /a=${word} mode=global; wait 4`;
+  const returned = `${written}; file accept db /a=none; file accept db /a=${word} mode=replicated`;
+
+  test("leave a replica that mounts it later waiting for a choice", async () => {
+    const { world } = await runSequence({ seed: 1, steps: returned.split("; ") });
+    expect((await world.run({ line: "task why shop_db" })).stdout).toContain("h1, h2, h3");
+  });
+
+  test.each([
+    ["are not old while that choice is open", returned, []],
+    [
+      "are old, except the chosen one",
+      `${returned}; wait 6; ctl script volume choose ${name} --node h2`,
+      ["h1", "h3"],
+    ],
+    [
+      "are old where a replica may not run",
+      `${written}; file accept db mode=replicated host=h2`,
+      ["h1", "h3"],
+    ],
+    ["are old where it may no longer run", `${written}; file accept db host=h2`, ["h1", "h3"]],
+    ["are not old while it runs on them", written, []],
+  ])("%s", async (_, steps, hosts) => {
+    expect(await listOld(steps)).toEqual(hosts);
+  });
+});
+
+test("the scratch space of replicas that were scaled away does not hide an old copy", async () => {
+  const steps =
+    "safe; file accept db /a=own roles=/a=scratch; file accept web /a=own mode=global; grpc db replicas=3; wait 4; file accept web /a=/srv/photos";
+  expect(await listOld(steps)).toEqual(["h2", "h3"]);
+});
+
+test("a rollback needs consent once a task runs on the unreported successor of an anonymous volume", async () => {
+  const steps =
+    "wait 1; safe; file accept db /a=./media roles=/a=shared mode=global; wait 4; file yes db canary=1 image=store; wait 6; file script db /b=own; file script db rollback";
+  const { counts } = await runSequence({ seed: 800_484, steps: steps.split("; ") });
+  expect(counts.refused).toBe(1);
 });

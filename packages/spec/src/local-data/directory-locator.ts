@@ -30,6 +30,8 @@ import { isScratchPath } from "./local-volumes.ts";
 import { findLabels, protectsData, protectsPlace } from "./protection.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
+type KeyedDirectory = readonly [string, DirectoryRecord];
+
 export type DirectoryUser = VolumeUser & Partial<Pick<Task, "nodeId">>;
 
 /** A cron run or a hook stands for its owner. */
@@ -118,14 +120,29 @@ export function findDirectoryResource(
   );
 }
 
+/** Returns the stored record of a global task that has written files to the host's own copy of the path. */
+export function findGlobalResource(
+  state: SwarmState,
+  { nodeId, path }: DirectoryRecord,
+): Resource | undefined {
+  return findResources(state, directoryRecords, toPathPrefix(path)).find((resource) => {
+    const record = directoryRecords.read(resource);
+    return record.nodeId === nodeId && isPerNodeCopy([resource.annotations.name, record]);
+  });
+}
+
+export function listOfPath(state: SwarmState, path: string): [string, DirectoryRecord][] {
+  const records = [...listRecords(state, directoryRecords, toPathPrefix(path))];
+  return records.filter(([, it]) => it.path === path);
+}
+
 export function listOfStack(
   state: SwarmState,
   user: DirectoryUser,
   path: string,
 ): [string, DirectoryRecord][] {
   const { stack } = findServiceAndStack(state, user);
-  const records = [...listRecords(state, directoryRecords, toPathPrefix(path))];
-  return records.filter(([, it]) => it.path === path && it.stack === stack);
+  return listOfPath(state, path).filter(([, it]) => it.stack === stack);
 }
 
 /** A renamed service takes over from the removed one, and a new replica follows a project's directory that has moved. */
@@ -137,7 +154,7 @@ export function findDirectory(
   const own = findRecord(state, directoryRecords, toKey(state, user, path));
   const { stack } = findServiceAndStack(state, user);
   if (own !== undefined || user.slot === 0 || stack === "") return own;
-  const all = listOfStack(state, user, path);
+  const all = omitPerNodeCopies(listOfStack(state, user, path));
   const written = all.filter(([, it]) => it.isWritable);
   const left = (written.length > 0 ? written : all).filter(([, it]) => isLeftOver(state, it));
   const canFollow = fitsOnOneNode(state.get("service", user.serviceId)?.spec ?? {});
@@ -147,6 +164,20 @@ export function findDirectory(
     left.find(() => user.slot === 1) ??
     (canFollow && isProjectPath(state, user, path) ? moved : undefined);
   return found?.[1];
+}
+
+function isOfGlobalTask([key, { nodeId }]: KeyedDirectory): boolean {
+  return key.endsWith(`.${nodeId}`);
+}
+
+function isPerNodeCopy(entry: KeyedDirectory): boolean {
+  return isOfGlobalTask(entry) && entry[1].isWritable && isOnOwnDisk(entry[1]);
+}
+
+/** A replica continues with a global service's directory only if no other node has separate files of that service. */
+export function omitPerNodeCopies(all: readonly KeyedDirectory[]): readonly KeyedDirectory[] {
+  const byService = Map.groupBy(all.filter(isPerNodeCopy), ([, { service }]) => service);
+  return all.filter((it) => !isOfGlobalTask(it) || (byService.get(it[1].service)?.length ?? 0) < 2);
 }
 
 export function isLeftOver(state: SwarmState, { service }: DirectoryRecord): boolean {

@@ -14,8 +14,8 @@ import { findResources, type SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
 import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
-import { awaitsFiles } from "./anonymous-volumes.ts";
-import { findDataNode } from "./bindings.ts";
+import { awaitsFiles, hasReplicas } from "./anonymous-volumes.ts";
+import { bindingsOf, findDataNode } from "./bindings.ts";
 import { copyOn, usersOf } from "./copy-users.ts";
 import { findChooser, isOnNode, isSuperseded } from "./current-copies.ts";
 import {
@@ -31,6 +31,7 @@ import {
 import { type HostName, hostPathOf, isOnShare, toVolumeName, withoutHost } from "./directories.ts";
 import {
   findDirectoryResource,
+  findGlobalResource,
   findNodeOf,
   listDirectories,
   listDirectoryCopies,
@@ -38,6 +39,7 @@ import {
 import { takenOverBy } from "./kept-mounts.ts";
 import { isAnonymousSource, isTemplated } from "./local-volumes.ts";
 import { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
+import { roleOf } from "./protection.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
 import { findSlotNodeId, listSlotRecords, listSlots } from "./slot-locator.ts";
 import { listExpansions } from "./templated-sources.ts";
@@ -59,27 +61,29 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
   const mounted = state
     .find("service", { by: "all" })
     .flatMap((service) => listVersions(state, service))
-    .flatMap((version) => {
-      const slots = listSlotRecords(state, version.spec.annotations.name).map(({ slot }) => slot);
-      return listMountings(state, version, slots);
-    });
-  const findUnmounting = (data: Data, nodeId: string): Resource | undefined => {
-    const resource = listUnmountings(state, data.name, nodeId)[0];
-    if (resource === undefined) return undefined;
-    // The data for which a restored spec waits is the newest.
-    const { service, staleSpec } = unmountedRecords.read(resource);
-    if (staleSpec !== "" && state.find("service", { by: "name", name: service }).length > 0)
-      return undefined;
-    // A paused update leaves the previous version's task running.
-    if (usersOf(state, copyOn(state, data, nodeId)).some((it) => it.nodeId === nodeId))
-      return undefined;
+    .flatMap((version) => listClaims(state, version));
+  /** `own` is the copy's record if a global task has written to it, which the service may have left only on some nodes. */
+  const findUnmounting = (data: Data, nodeId: string, own?: Resource): Resource | undefined => {
+    const [noted] = listUnmountings(state, data.name, nodeId);
+    const resource = noted ?? own;
+    if (resource === undefined || (noted && isAwaitedBySpec(state, noted))) return undefined;
     const isNeeded = (it: Mounting): boolean =>
       mayUse(state, it, data, nodeId) || awaitsFilesOf(state, it, data);
-    return mounted.some(isNeeded) ? undefined : resource;
+    if (mounted.some(isNeeded)) return undefined;
+    // A paused update leaves the previous version's task running.
+    const users = usersOf(state, copyOn(state, data, nodeId));
+    return users.some((it) => it.nodeId === nodeId) ? undefined : resource;
   };
+  const dataNames = new Set(
+    mounted
+      .filter((it) => it.isWritable && !isScratch(it) && hasReplicas(it.service.spec))
+      .map(({ name }) => name),
+  );
   const volumes = listCopies(state).flatMap((copy) => {
-    const { hostname, name, nodeId } = copy;
-    const displacement = describeVolume(state, copy, findUnmounting(toData(name), nodeId));
+    const { hostname, isPerNode, name, nodeId, writer } = copy;
+    const isOfGlobal = isPerNode && writer === "" && !isUnusedCopy(copy) && dataNames.has(name);
+    const own = isOfGlobal ? findCopyResource(state, copy) : undefined;
+    const displacement = describeVolume(state, copy, findUnmounting(toData(name), nodeId, own));
     return displacement ? { ...toData(name), hostname, nodeId, ...displacement } : [];
   });
   const shares = new Set<string>();
@@ -91,7 +95,8 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
       findOutdatedHosts(state, path, stack).has(hostname) ||
       (findDirectoryResource(state, record) !== undefined &&
         !mounted.some((it) => mayUse(state, it, toData(path), nodeId)));
-    const unmounting = findUnmounting(toData(path), nodeId);
+    const own = dataNames.has(path) ? findGlobalResource(state, record) : undefined;
+    const unmounting = findUnmounting(toData(path), nodeId, own);
     if (!isLeft && unmounting === undefined) return [];
     // A share is one copy, however many nodes have mounted it.
     if (!isLeft && nodeId !== "" && isOnShare(record)) {
@@ -106,6 +111,25 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     return { ...toData(path), hostname, nodeId, copyOf: path, ...displacement };
   });
   return [...volumes, ...directories].filter(({ nodeId }) => state.get("node", nodeId));
+}
+
+/** A slot that has been scaled away returns to its data, but has no claim to scratch space. */
+function listClaims(state: SwarmState, version: Service): readonly Mounting[] {
+  const recorded = listSlotRecords(state, version.spec.annotations.name).map(({ slot }) => slot);
+  const active = listSlots(state, version);
+  return listMountings(state, version, recorded).filter(
+    (it) => !version.spec.replicated || active.includes(it.user.slot) || !isScratch(it),
+  );
+}
+
+function isScratch(mounting: Mounting): boolean {
+  return roleOf(mounting.service.spec, mounting) === "scratch";
+}
+
+/** The data for which a restored spec waits is the newest. */
+function isAwaitedBySpec(state: SwarmState, unmounting: Resource): boolean {
+  const { service, staleSpec } = unmountedRecords.read(unmounting);
+  return staleSpec !== "" && state.find("service", { by: "name", name: service }).length > 0;
 }
 
 /** Several services may have had the name, each with its own copy. That copy's writers stand for the others. */
@@ -129,6 +153,9 @@ function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: strin
     const node = state.get("node", nodeId);
     return node === undefined || copy.site === sharedSite || meetsConstraints(user.spec, node);
   }
+  // The slot waits until the user has chosen one of several copies.
+  const { location } = bindingsOf(state, user).find(({ name }) => name === data.name) ?? {};
+  if (location?.alternatives.some((it) => isOnNode(it, nodeId))) return true;
   const { serviceId, slot } = user;
   const running = state.find("task", { by: "slot", serviceId, slot }).find(isWanted)?.nodeId;
   const dataNodeId = findDataNode(state, user)?.nodeId;
@@ -263,7 +290,6 @@ export function findSuccessor(state: SwarmState, name: string, nodeId: string): 
   const isUnmounted = listDisplaced(state).some(
     (it) => it.name === name && it.nodeId === nodeId && it.reason === "unmounted",
   );
-  if (!isUnmounted && all.some((it) => it.name === name)) return name;
   // The only copy of a volume has been that of all its users.
   const others =
     listCopies(state, name).length === 1
@@ -272,6 +298,9 @@ export function findSuccessor(state: SwarmState, name: string, nodeId: string): 
   const unmountings = [...listUnmountings(state, name, nodeId), ...others].sort(
     (left, right) => changedAt(right) - changedAt(left),
   );
+  // Nothing is noted if a global service has left only some of its copies.
+  const isReplaced = isUnmounted && unmountings.length > 0;
+  if (!isReplaced && all.some((it) => it.name === name)) return name;
   return unmountings.flatMap((it) => findHeir(state, it, all) ?? [])[0];
 }
 

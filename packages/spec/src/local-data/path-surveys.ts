@@ -29,6 +29,8 @@ import {
   findServiceAndStack,
   findStackHome,
   listDirectories,
+  listOfPath,
+  omitPerNodeCopies,
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
 import { listPathPeers, listSoleWriters, listWritten } from "./path-peers.ts";
@@ -308,7 +310,8 @@ function listUsers(state: SwarmState, task: Task, binding: Binding): readonly Pa
   );
   const peers = listPathPeers(state, binding).flatMap(({ mount, service }) => {
     const { isWritable, name } = mount;
-    const recorded = listDirectories(state, name)
+    const recorded = omitPerNodeCopies(listOfPath(state, name))
+      .map(([, it]) => it)
       .filter((it) => it.service === service.spec.annotations.name && it.isWritable)
       .filter((it) => !isOnShare(it) && !(it.isUnused && service.id === task.serviceId))
       .flatMap((it) => findNodeOf(state, it)?.id ?? []);

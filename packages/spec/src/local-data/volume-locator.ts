@@ -213,8 +213,16 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   if (candidates.length > 1 && isOneOfMany) return [];
   // Any of the copies will do if they were meant to differ, or if they were prepared by hand for a reader.
   const isReader = service.spec.replicated !== undefined && !mount.isWritable;
+  // A protected writer would take one node's files of a global service for all of its data.
+  const isChoice = (record: CopyRecord): boolean =>
+    record.writer === "" &&
+    !isUnusedCopy(record) &&
+    mount.isWritable &&
+    service.spec.replicated !== undefined &&
+    protectsPlace(state, owner.spec);
   const areEqual = candidates.every(
-    ({ record }) => record.isPerNode || (isReader && record.generation === 0),
+    ({ record }) =>
+      (record.isPerNode && !isChoice(record)) || (isReader && record.generation === 0),
   );
   return areEqual ? candidates.slice(0, 1) : candidates;
 }
