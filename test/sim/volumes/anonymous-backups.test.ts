@@ -145,6 +145,23 @@ test("a restore does not skip an image's volume that no task has shown yet", asy
   expect(world.read()).toEqual(files);
 });
 
+test("another program's backup does not replace protected data without --force", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  const [db, web] = [
+    withMethod({ image: "box", volumes: ["data:/a"] }),
+    withMethod({ image: "nginx", volumes: ["/a"] }),
+  ];
+  await world.deploy({ db, web });
+  const files = world.write("row");
+  await world.ctl("backup run shop_web");
+  const line = "backup restore shop_db --from shop_web";
+  expect((await world.run({ line })).stderr).toContain("runs nginx, but shop_db runs box");
+  expect(world.read()).toEqual(files);
+  await world.ctl(`${line} --force`);
+  expect(world.read()).not.toEqual(files);
+});
+
 test("a restore is refused while a task runs on the mounts from before an update", async () => {
   const world = new AnonymousWorld();
   await world.ctl(safe);

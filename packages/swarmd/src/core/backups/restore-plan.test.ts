@@ -65,6 +65,22 @@ test("a restore with more volumes than its record can hold is refused", () => {
   );
 });
 
+test.each([
+  ["postgres", "mariadb", true],
+  ["mysql", "postgres", true],
+  ["mysql", "mariadb", false],
+])("whether a dump of %s is refused for the method %s is %s", (saved, own, isRefused) => {
+  const request = aRequest([volume("data")]);
+  const labels = toPolicyLabels({ "backup-method": own, "protect-data": "true" });
+  const spec = { ...request.service.spec, annotations: { name: "db", labels } };
+  const backup = { method: "command", files: [{ slot: 1, path: `/db.1.${saved}.sql` }] };
+  const { message = "" } = planRestore(
+    { ...request, service: { ...request.service, spec } },
+    backup,
+  );
+  expect(message.includes(`the backup is a dump of ${saved}`)).toBe(isRefused);
+});
+
 test("an archive goes to no renamed mount if two containers have data at its path", () => {
   const request = aRequest(
     ["new_db", "new_cache"].map((it) => ({ ...volume(it), target: "/data" })),

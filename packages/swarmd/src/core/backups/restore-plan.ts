@@ -2,6 +2,8 @@
 
 import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
 import {
+  findPreset,
+  presetOfDump,
   type RestoreRecord,
   resolveDumpCommands,
   type SlotHost,
@@ -18,6 +20,7 @@ import { isOnOwnDisk, isWithin } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
+import { programOf } from "@swarmkit/spec/pods";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
@@ -61,6 +64,9 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     return obstacle(
       `nothing says how to load the backup; run 'swarmctl backup restore ${service.spec.annotations.name} --command COMMAND', or set --restore-command`,
     );
+  const mismatch = acceptsGaps(restore) ? undefined : describeOtherProgram(request, backup);
+  if (mismatch !== undefined)
+    return obstacle(`${mismatch}; choose another backup, or add --force to restore it anyway`);
   const nodes = new NodeChoice(
     request,
     backup.files.map(({ source }) => source),
@@ -97,6 +103,27 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     );
   const all = new Set([...notes, ...merges, ...unpaired]);
   return succeed({ loads: toLoads(assignments), notes: [...all], lacksReplicas });
+}
+
+/** A slip in `--from` or `--id` would replace protected data with files that its program ignores, or cannot load. */
+function describeOtherProgram(
+  { view, service, restore }: RestoreRequest,
+  backup: BackupEntry,
+): string | undefined {
+  const { annotations, task } = service.spec;
+  if (restore.command !== "" || !protectsData(view, service.spec)) return undefined;
+  const [saved, own] = [
+    presetOfDump(findDump(backup, backup.files)?.path ?? ""),
+    findPreset(service.spec),
+  ];
+  // MariaDB and MySQL can load each other's dumps.
+  if (saved !== undefined && own !== undefined)
+    return (saved === "postgres") === (own === "postgres")
+      ? undefined
+      : `the backup is a dump of ${saved}, but ${annotations.name} has the backup method ${own}`;
+  const [other] = view.find("service", { by: "name", name: backup.service });
+  if (other === undefined || programOf(other.spec.task) === programOf(task)) return undefined;
+  return `the backup is of ${backup.service}, which runs ${programOf(other.spec.task)}, but ${annotations.name} runs ${programOf(task)}`;
 }
 
 /** A replica cannot start with its restored data on one node, and the rest on another. */
