@@ -2,7 +2,7 @@
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import { findHoldReason, hasCanaries } from "../../../packages/spec/src/releases/holds.ts";
 import { toArchive } from "../node/memory-programs.ts";
-import { keyOf, type Sight } from "./replica-oracle.ts";
+import { keyOf, type Mounted, type Sight } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
 import { overlaps } from "./sources.ts";
 import type { Manner, User } from "./user.ts";
@@ -152,14 +152,15 @@ export class DataCommands {
       Node,
     }));
     // A directory that has returned to a mounted path is in use, although a running container still has its stand-in.
-    const listReturned = ({ host, location, source }: Sight) =>
+    const listReturned = ({ host, location, source }: Mounted & { host: string }) =>
       source.startsWith("/") && location !== source ? disks.read(host, source) : [];
     // A slot that has been scaled away returns to all that its volume has by then.
     const listAwaiting = ({ host, isWritable, replica, source }: Sight) =>
       isWritable && source !== "" && !replicas.isRunning(replica) ? disks.read(host, source) : [];
-    const inUse = new Set(
-      current.flatMap((it) => [...it.writes, ...listReturned(it), ...listAwaiting(it)]),
-    );
+    const inUse = new Set([
+      ...current.flatMap((it) => [...it.writes, ...listAwaiting(it)]),
+      ...[...current, ...this.#world.listRunningMounts()].flatMap(listReturned),
+    ]);
     let last: readonly [Sight, OldCopy] | undefined;
     // A directory that contains a mount, even a read-only one, must not be offered for removal.
     const isAround = ({ host, source }: Sight) =>

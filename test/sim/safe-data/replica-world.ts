@@ -35,7 +35,13 @@ import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
 import { checkoutHost, imageVolume, isNamedByUser, rolesLabel, stack } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
-import { type Container, ReplicaOracle, type Sight, slotsMax } from "./replica-oracle.ts";
+import {
+  type Container,
+  type Mounted,
+  ReplicaOracle,
+  type Sight,
+  slotsMax,
+} from "./replica-oracle.ts";
 
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
@@ -164,6 +170,13 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     if (own !== undefined) this.#wasScratch.set(key, marked === path && role === "scratch");
     if (marked === path || isView) return role;
     return this.#wasScratch.get(key) ? "scratch" : undefined;
+  }
+
+  /** Includes scratch space, of which the oracle keeps no sight. */
+  listRunningMounts(): readonly (Mounted & { host: string })[] {
+    return [...this.#containers.values()].flatMap(({ host, mounts }) =>
+      mounts.map((it) => ({ ...it, host })),
+    );
   }
 
   /** Lets every running container write. */
