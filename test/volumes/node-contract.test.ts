@@ -411,6 +411,41 @@ test.each(grounds)("on the %s, a node lists the files outside some patterns", as
   }
 });
 
+test.each(grounds)("on the %s, digests tell a copy from other files", async (_, ground) => {
+  const node = new TestNode(ground);
+  const whole = { "new/a": "1", "odd\n  name\\": "22" };
+  let count = 0;
+  const digest = async (files: Files, source = node.sourceOf(`/data${++count}`)) => {
+    await node.write(source, files);
+    const query = { digest: true, contents: true, ignore: ["/p[1]"] };
+    return (await node.ask("inspect", source, query)).digests ?? expect.fail("no digests");
+  };
+  const original = await digest(whole);
+  expect(await digest(whole, "data")).toEqual(original);
+  expect(await digest({ ...whole, "lost+found/1": "3", "p[1]/a": "4" })).toEqual(original);
+  const changed = await digest({ ...whole, "new/a": "2" });
+  expect([changed.layout === original.layout, changed.files === original.files]).toEqual([
+    true,
+    false,
+  ]);
+  for (const other of [{ "new/a": "11" }, { p1: "" }, { "new/b": "1" }])
+    expect((await digest({ ...whole, ...other })).layout).not.toBe(original.layout);
+  expect(await digest({ "": "1" })).toEqual(await digest({ "": "1" }));
+  expect(await digest({ "": "1" })).not.toEqual(await digest({ "": "2" }));
+});
+
+test("without contents, a digest covers each file's mtime in whole seconds", async () => {
+  const node = new TestNode(onRealDisk);
+  const path = node.sourceOf("/data");
+  await node.write(path, { a: "1", z: "2" });
+  const digest = async (seconds: number) => {
+    fs.utimesSync(`${path}/a`, seconds, seconds);
+    return (await node.ask("inspect", path, { digest: true })).digests;
+  };
+  expect(await digest(1000.5)).toEqual(await digest(1000));
+  expect(await digest(1001)).not.toEqual(await digest(1000));
+});
+
 test.each(grounds)("on the %s, a restored directory keeps its lost+found", async (_, ground) => {
   const node = new TestNode(ground);
   const path = node.sourceOf("/data");

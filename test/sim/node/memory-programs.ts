@@ -11,7 +11,7 @@ import type {
   Scanner,
 } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";
 import { VolumeError } from "../../../packages/swarmd/src/shell/worker/local-data/volume-error.ts";
-import type { Files, MemoryFiles } from "./memory-files.ts";
+import type { Entry, Files, MemoryFiles } from "./memory-files.ts";
 
 /** The first line lists the files with their lengths, and their texts follow. */
 export function toArchive(files: Files): string {
@@ -68,7 +68,17 @@ export function createFinder(files: MemoryFiles): Finder {
     sync: async (directory) => void files.get(directory),
     measure: async (it) => ({ bytes: sizeOf(it), apparentBytes: sizeOf(it), isDense: true }),
     measureUsage: async (place) => sizeOf(pathOf(place)),
-    countFiles: async (it) => ({ files: files.walk(pathOf(it)).size, bytes: sizeOf(pathOf(it)) }),
+    async digestCopy(place, { contents, ignore = [] }) {
+      const entries = [...files.walk(pathOf(place))].filter(
+        ([name]) => !["/lost+found", ...ignore].some((it) => `/${name}/`.startsWith(`${it}/`)),
+      );
+      const digest = (describe: (entry: Entry) => unknown): string =>
+        hash("sha256", JSON.stringify(entries.map(([name, it]) => [name, describe(it)]).sort()));
+      return {
+        layout: digest((it) => String(it.content).length),
+        files: digest((it) => (contents ? it.content : it.changedAt)),
+      };
+    },
     isChangedSince: async (directory, time) => listChanged(directory, time).length > 0,
     listChanges: (directory, { query }) =>
       toBytes(() => listChanged(directory, query.since * 1000).join("")),

@@ -65,7 +65,7 @@ test.each([
   ],
   [
     "a move without a copy does not join another replica's separate data",
-    "file accept db /a=own replicas=2; safe; ctl script service move shop_db.1 h2 --no-copy",
+    "file accept db /a=own replicas=2; safe; ctl accept service move shop_db.1 h2 --no-copy",
     { started: 2 },
   ],
   [
@@ -275,7 +275,7 @@ test.each([
   ],
   [
     "a task that waits for a choice does not start while a move replaces it",
-    "safe; files h3 /srv/files; files h1 /srv/files; file accept db /a=own:ro /c=/srv/files; wait 6; ctl script service move shop_db.1 h3 --no-copy; wait 6",
+    "safe; files h3 /srv/files; files h1 /srv/files; file accept db /a=own:ro /c=/srv/files; wait 6; ctl accept service move shop_db.1 h3 --no-copy; wait 6",
     { started: 1 },
   ],
   [

@@ -16,6 +16,7 @@ async function start(steps: string) {
 }
 
 const writer = "safe; file accept db /a=/srv/files; wait 4";
+const noCopy = "--no-copy --accept-risk drop:shop_db:/a";
 
 const mounts = ["/srv/files:ro", "/srv/files/sub:ro", "/srv/files", "/srv/files/sub"];
 
@@ -23,7 +24,7 @@ test.each(mounts)("a user of %s follows a move", async (mount) => {
   const { from, hostOf, run, to, world } = await start(`${writer}; file accept web /a=${mount}`);
   expect(hostOf("shop_web")).toBe(from);
   to.node.write("/srv/files", { ...from.node.read("/srv/files"), "sub/file": "copied" });
-  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  expect((await run(`service move shop_db.1 ${to.name} ${noCopy}`)).exitCode).toBe(0);
   await world.wait(15_000);
   expect(hostOf("shop_web")?.name).toBe(to.name);
   expect((await run("status")).stdout).toContain("Problems    : none");
@@ -48,7 +49,8 @@ test("writers return together from an empty directory", async () => {
   );
   to.node.write("/srv/files", {});
   for (const { name } of [to, from]) {
-    const { exitCode, stderr } = await run(`service move shop_db.1 ${name} --no-copy`);
+    const line = `service move shop_db.1 ${name} --no-copy --accept-risk drop:shop_db:/c`;
+    const { exitCode, stderr } = await run(line);
     expect(exitCode, stderr).toBe(0);
     await world.wait(15_000);
     expect(hostOf("shop_web")?.name).toBe(name);
@@ -96,7 +98,8 @@ test.each([
     `safe; file accept db /a=${own}; wait 4; file accept web /a=${mount}; write; wait 4`,
   );
   const choose = `volume choose /srv/files${own === mount ? "/" : ""} --node ${to.name}`;
-  to.node.write("/srv/files", { ...from.node.read("/srv/files"), "sub/file": "copied" });
+  from.node.write("/srv/files", { "sub/file": "copied" });
+  to.node.write("/srv/files", from.node.read("/srv/files"));
   expect((await run(choose)).stderr).toContain("is still writing to it");
   const writers = mount.endsWith(":ro") ? ["db"] : ["db", "web"];
   for (const name of writers) await run(`service scale shop_${name}=0`);
@@ -156,7 +159,7 @@ test("replicas that share a directory move together", async () => {
     "safe; file accept db /a=/srv/files roles=/a=shared replicas=2; wait 4",
   );
   to.node.write("/srv/files", from.node.read("/srv/files"));
-  expect((await run(`service move shop_db.1 ${to.name} --no-copy`)).exitCode).toBe(0);
+  expect((await run(`service move shop_db.1 ${to.name} ${noCopy}`)).exitCode).toBe(0);
   await world.wait(15_000);
   expect(to.listRunning()).toHaveLength(2);
 });
@@ -231,46 +234,4 @@ test("a task whose volume is not at its stack's home is told of --home", async (
     "safe; flags accept solo /a=own host=h3; wait 4; ctl yes service rm solo; file accept db /a=own /b=./data; wait 4",
   );
   expect((await run("task why shop_db")).stdout).toContain("deploy with --home NODE:DIRECTORY");
-});
-
-test.each([
-  ["partial", "has fewer files (1) than"],
-  ["unreachable", "cannot be compared"],
-])("the choice of a copy that is %s needs --force", async (kind, reason) => {
-  const { from, hostOf, run, to, world } = await start(`${writer}; write; wait 4`);
-  await run("service scale shop_db=0");
-  await world.wait(15_000);
-  from.node.write("/srv/files", { one: "1", two: "2" });
-  to.node.write("/srv/files", { one: "1" });
-  if (kind === "unreachable") await world.do(`power-off ${from.name}`);
-  const choose = `volume choose /srv/files --node ${to.name}`;
-  const { exitCode, stderr } = await run(choose);
-  expect([exitCode, stderr]).toEqual([1, expect.stringContaining(reason)]);
-  expect((await run(`${choose} --force`)).exitCode).toBe(0);
-  await run("service scale shop_db=1");
-  expect(hostOf("shop_db")?.name).toBe(to.name);
-});
-
-test.each([
-  ["partial", 1, "has fewer files (1) than"],
-  ["whole", 0, ""],
-  ["empty", 0, "has no files"],
-  ["of a lost node", 0, "cannot be asked"],
-])("a move without a copy onto a directory that is %s exits with %i", async (kind, code, text) => {
-  const { from, hostOf, run, to, world } = await start(`${writer}; write; wait 4`);
-  from.node.write("/srv/files", { one: "1", two: "2" });
-  if (kind === "whole") to.node.write("/srv/files", from.node.read("/srv/files"));
-  else to.node.write("/srv/files", kind === "empty" ? {} : { one: "1" });
-  if (kind === "of a lost node") {
-    await world.do(`power-off ${from.name}`);
-    await world.wait(40_000);
-  }
-  const move = `service move shop_db.1 ${to.name} --no-copy`;
-  const { exitCode, stderr } = await run(move);
-  expect([exitCode, stderr]).toEqual([code, expect.stringContaining(text)]);
-  if (code === 1) {
-    expect(hostOf("shop_db")?.name).toBe(from.name);
-    expect((await run(`--accept-risk drop:shop_db:/a ${move}`)).exitCode).toBe(0);
-  }
-  expect(hostOf("shop_db")?.name).toBe(to.name);
 });

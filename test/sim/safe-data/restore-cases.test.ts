@@ -178,7 +178,7 @@ test.each([
   ],
   [
     "a move without a copy stands although its target fails",
-    "wait 1; safe; file accept db /a=anonymous image=store; after 1 power-off h2; ctl script service move shop_db.1 h2 --no-copy",
+    "wait 1; safe; file accept db /a=anonymous image=store; after 1 power-off h2; ctl accept service move shop_db.1 h2 --no-copy",
     { reverted: 1 },
   ],
   [

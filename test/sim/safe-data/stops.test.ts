@@ -125,7 +125,7 @@ test.each(["keys:/c", "/c"])("an export of %s warns of its running writer", asyn
 test("a move without a copy fails if the task's node goes down first, and can be repeated", async () => {
   const { host, run, world } = await start();
   const target = world.hosts.find((it) => it !== host);
-  const line = `service move shop_keys.1 ${target.name} --no-copy`;
+  const line = `service move shop_keys.1 ${target.name} --no-copy --accept-risk drop:shop_keys:/c`;
   await world.do(`power-off ${host.name}`);
   const stderr = expect.stringContaining("went down before the task had stopped");
   expect(await run(line)).toMatchObject({ exitCode: 1, stderr });
@@ -140,7 +140,9 @@ test("a refusal to stop does not outlast the task's node", async () => {
   await run("service update shop_keys --force");
   await world.do(`power-off ${host.name}`);
   await world.wait(120_000);
-  const { exitCode, stderr } = await run(`service move shop_keys.1 ${target.name} --no-copy`);
+  const { exitCode, stderr } = await run(
+    `service move shop_keys.1 ${target.name} --no-copy --accept-risk drop:shop_keys:/c`,
+  );
   expect(exitCode, stderr).toBe(0);
   expect(target.listRunning()).toHaveLength(1);
 });

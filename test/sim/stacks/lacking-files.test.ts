@@ -102,7 +102,7 @@ test("a home does not move to a new clone without its data", async () => {
   put("data/.gitkeep", "/srv/clone");
   const compose = "services: {s0: {image: i0, volumes: ['./data:/d']}}";
   const output = await hosts.ctl("stack deploy --home node-2:/srv/clone", compose, namesake, 1);
-  expect(output).toContain("that path has no files");
+  expect(output).toContain("--accept-risk drop:shop_s0:/d");
 });
 
 test("a service that no node can run yet is compared with its home", async () => {

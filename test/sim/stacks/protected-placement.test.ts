@@ -174,7 +174,7 @@ test("neither a move nor a drain leaves a directory behind without --no-copy", a
   expect(drain).toContain(`needs ${path} on ${first}, so it cannot be moved`);
   expect(hosts.runningOn).toEqual([first]);
   hosts.node(next).write(path, hosts.node(first).read(path));
-  await hosts.ctl(`service move shop_web ${next} --no-copy`);
+  await hosts.ctl(`service move shop_web ${next} --no-copy --accept-risk drop:shop_web:/data`);
   await hosts.ctl("service update --force shop_web");
   expect(hosts.runningOn).toEqual([next]);
 });

@@ -52,7 +52,9 @@ test.each(["data", "/s/data"])(
     const target = world.hosts.find((it) => it.name !== left)?.name;
     const isPath = name.startsWith("/");
     if (isPath) world.hosts.find((it) => it.name === target)?.node.write(name, world.read()[0]);
-    await world.ctl(`service move db ${target}${isPath ? " --no-copy" : ""}`);
+    await world.ctl(
+      `service move db ${target}${isPath ? " --no-copy --accept-risk drop:db:/a" : ""}`,
+    );
     await recover(world);
     const hosts = listPendingData(world.view).flatMap(({ nodes }) =>
       nodes.map((it) => it.description?.hostname),

@@ -308,7 +308,9 @@ test("a replica with a template in its path can move without its files", async (
   await hosts.ctl("stack deploy", web("/disk/{{.Task.Slot}}"));
   await hosts.writeFiles("/disk/1");
   const target = hosts.runningOn[0] === "node-1" ? "node-2" : "node-1";
-  await hosts.ctl(`service move --detach --no-copy shop_web ${target}`);
+  await hosts.ctl(
+    `service move --detach --no-copy shop_web ${target} --accept-risk drop:shop_web:/data`,
+  );
   await hosts.wait(60_000);
   await hosts.ctl("service update --force shop_web");
   expect(hosts.runningOn).toEqual([target]);

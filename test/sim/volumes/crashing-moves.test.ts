@@ -20,6 +20,8 @@ function crashElsewhere(world: AnonymousWorld, source: string, crashes: number):
   return crashed;
 }
 
+const consent = " --accept-risk drop:db:/a";
+
 async function move(words: string, volume: string, crashes: number) {
   const world = new AnonymousWorld();
   await world.ctl(
@@ -32,7 +34,13 @@ async function move(words: string, volume: string, crashes: number) {
   const target = world.hosts.find(({ name }) => name !== source)?.name ?? "";
   const crashed = crashElsewhere(world, source, crashes);
   const line = words.replace("SOURCE", source).replace("TARGET", target);
-  return { world, crashed, files, source, ...(await world.run({ line })) };
+  return {
+    world,
+    crashed,
+    files,
+    source,
+    ...(await world.run({ line: line.replace("--no-copy", `--no-copy${consent}`) })),
+  };
 }
 
 test.each([
@@ -48,9 +56,12 @@ test.each([
     expect(stderr.includes("copying")).toBe(!line.includes("--no-copy"));
     expect(stderr).not.toMatch(/moved to|volume rm/);
     const [, advice = ""] = stderr.split("to move it back");
-    await world.ctl(
-      ...[...advice.matchAll(/'swarmctl (.*?)'/g)].map(([, command = ""]) => command),
-    );
+    for (const [, command = ""] of advice.matchAll(/'swarmctl (.*?)'/g)) {
+      // Nothing has written to the new volume, whereas the new directory has files.
+      const isRisky = volume.startsWith("/");
+      if (isRisky) expect((await world.run({ line: command })).stderr).toContain(consent.trim());
+      await world.ctl(isRisky ? command + consent : command);
+    }
     expect([world.list()[0]?.host, world.read()]).toEqual([source, files]);
   },
 );

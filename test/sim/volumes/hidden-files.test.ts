@@ -133,7 +133,9 @@ test.each([named, onHost])("%j needs no consent while another node is down", asy
   const next = world.hosts.find(({ name }) => name !== old)?.name;
   for (const { name, node } of world.hosts)
     if (name === next && db === onHost) node.write("/srv/db", world.read()[0]);
-  await world.ctl(`service move shop_db.1 ${next}${db === onHost ? " --no-copy" : ""}`);
+  await world.ctl(
+    `service move shop_db.1 ${next}${db === onHost ? " --no-copy --accept-risk drop:shop_db:/a" : ""}`,
+  );
   await powerOff(old);
   expect(await add("/a/other")).toBe("");
 });

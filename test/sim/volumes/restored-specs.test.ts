@@ -286,7 +286,7 @@ test("an image's volume that is unmounted again gets a new date, which tells its
 
 async function moveDirectory(world: AnonymousWorld, host: string) {
   world.hosts.find(({ name }) => name === host).node.write("/s/a", world.read()[0]);
-  await world.ctl(`service move db.1 ${host} --no-copy`);
+  await world.ctl(`service move db.1 ${host} --no-copy --accept-risk drop:db:/a`);
   const files = world.write(`on-${host}`);
   await world.wait(5000);
   return files;
@@ -318,7 +318,7 @@ test.each([
     await world.do(`power-off ${from}`);
     await world.wait(40_000);
     world.hosts.find(({ name }) => name === to).node.write("/s/a", earlier[0]);
-    await world.ctl(`service move db.1 ${to} --no-copy`);
+    await world.ctl(`service move db.1 ${to} --no-copy --accept-risk drop:db:/a`);
   } else if (how === "restore") await world.ctl(`backup restore db --node ${to}`);
   else await moveDirectory(world, to);
   const later = world.write("later");

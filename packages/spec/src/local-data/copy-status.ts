@@ -17,6 +17,14 @@ export type CopyStatus =
   | "missing"
   | "remote";
 
+/** Equal for a copy on any file system. Owners, modes, special files and the entries of the query `ignore` do not count. */
+export interface CopyDigests {
+  /** Covers the paths, the types, the link targets and the files' sizes. */
+  readonly layout: string;
+  /** Covers the files' mtimes in whole seconds, which is what tar keeps, or with the query `contents`, their contents. */
+  readonly files: string;
+}
+
 /** What a node can tell about its copy beyond the marker. */
 export interface VolumeInspection {
   /** For the query `subpath`, only that part of the volume counts. Earlier releases ignore it. */
@@ -27,10 +35,8 @@ export interface VolumeInspection {
   readonly isBare?: boolean;
   /** For the query `size`: the disk usage. Earlier releases do not say. */
   readonly bytes?: number;
-  /** For a path of the host and the query `count`: its regular files, the sum of their lengths, and their latest mtime in whole seconds. Earlier releases do not say. */
-  readonly counted?:
-    | { readonly files: number; readonly bytes: number; readonly modifiedAt?: number }
-    | undefined;
+  /** For the query `digest`, unless something cannot be read. Earlier releases do not say. */
+  readonly digests?: CopyDigests | undefined;
   /** For a directory of the host: the free space on its file system. Earlier releases do not say. */
   readonly freeBytes?: number | undefined;
   /** For a path of the host: whether its file system is mounted read-only. Earlier releases do not say. */

@@ -23,6 +23,12 @@ export {
   projectRequestPrefix,
   suspensionLeaseMs,
 } from "./compose-projects.ts";
+export {
+  findRunningWriter,
+  type GivenUp,
+  listGivenUpByChoice,
+  listGivenUpByMove,
+} from "./given-up.ts";
 export { describeHolder, findHolder, type Holder, holderKinds, listHolds } from "./holders.ts";
 export { describePath, toWarning, volumeNamesOf } from "./left-data.ts";
 export {
@@ -47,7 +53,6 @@ export {
   localDataRequests,
   placeOn,
 } from "./requests.ts";
-export { type GivenUpPath, listGivenUpPaths, listPathsLeftByMove } from "./rival-directories.ts";
 export { findCrashed, startMsMax, upMsMin } from "./staying-up.ts";
 export { isSwarmData } from "./volume-index.ts";
 export {

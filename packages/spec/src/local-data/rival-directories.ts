@@ -1,25 +1,19 @@
 // Two hosts can each have a directory that may be the current one: the swarm's backup may predate a move, or a part of the
 // directory may have been restored on another host. The user then chooses.
 
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Node } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords } from "../backups/records.ts";
 import { parseCopyKey } from "../backups/restore-steps.ts";
 import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
-import { bindingsOf } from "./bindings.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
-  isOnOwnDisk,
   isWithin,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, findStackHome, listDirectories, toPathPrefix } from "./directory-locator.ts";
-import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
-import { checkPlacement, describeLeftUser, type Obstacle } from "./path-users.ts";
-import { protectsData } from "./protection.ts";
-import { listSeparateWriters } from "./separate-writers.ts";
-import { slotOfService } from "./volume-mounts.ts";
+import { findNodeOf, listDirectories, toPathPrefix } from "./directory-locator.ts";
+import { checkPlacement, type Obstacle } from "./path-users.ts";
 
 /** Makes old copies of the rivals, except those that a writer uses now. */
 export function withoutRivals(state: SwarmState, record: DirectoryRecord): DirectoryRecord {
@@ -104,68 +98,4 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
     directories: new Map(users.map(([key, it]) => [key, choose(it)])),
     restores: new Map(waiting.map(([key, it]) => [key, resume(it)])),
   };
-}
-
-export interface GivenUpPath {
-  readonly node: Node;
-  readonly path: string;
-  /** Whether the chosen node has had the path before. */
-  readonly isReturn: boolean;
-}
-
-/**
- * Returns the directories of which the chosen one is meant to be a copy. There are none if the leader will refuse the choice,
- * or after a recovery, whose rivals are expected to differ.
- */
-export function listGivenUpPaths(
-  state: SwarmState,
-  typed: string,
-  node: Node,
-): readonly GivenUpPath[] {
-  const path = findSpelling(state, typed);
-  const rival = chooseRival(state, path, node);
-  if (rival && "why" in rival) return [];
-  const left = (rival ?? choosePath(state, path, node)).leftHostnames;
-  if ("why" in relocatePath(state, path, left, node)) return [];
-  const written = listDirectories(state).filter((it) => it.isWritable && isWithin(it.path, path));
-  const parts = written.filter((it) => it.path !== path && it.formerHostnames.length > 0);
-  if (rival && parts.length === 0) return [];
-  const { hostname } = toHostName(node);
-  return left.flatMap((source) => {
-    const from = findNodeOf(state, { hostname: source, nodeId: "" });
-    const returning = written.filter(
-      (it) => it.hostname === source && it.formerHostnames.includes(hostname),
-    );
-    // A part has been the only files of the directory on its new host.
-    const paths = rival && returning.length > 0 ? returning.map((it) => it.path) : [path];
-    const isReturn = returning.length > 0;
-    return from ? [...new Set(paths)].map((it) => ({ node: from, path: it, isReturn })) : [];
-  });
-}
-
-/**
- * Returns the same for a move without a copy, with each directory's path in the container. A deployment has compared those of
- * a stack's home.
- */
-export function listPathsLeftByMove(
-  state: SwarmState,
-  { serviceId, slot }: Task,
-  node: Node,
-): readonly (GivenUpPath & { readonly target: string })[] {
-  const service = state.get("service", serviceId);
-  if (!service || !protectsData(state, service.spec)) return [];
-  const user = slotOfService(service, slot);
-  const isRefused =
-    describeLeftUser(state, service, slot, node) !== undefined ||
-    listSeparateWriters(state, user).some(
-      (it) => it.nodeId === node.id && it.own.role !== "shared",
-    );
-  if (isRefused || findStackHome(state, user)) return [];
-  return bindingsOf(state, user).flatMap(({ directory, isWritable, name: path, role }) => {
-    if (!directory || !isWritable || role === "scratch" || !isOnOwnDisk(directory)) return [];
-    const from = findNodeOf(state, directory);
-    if (!from || from.id === node.id || directory.rivalHostnames?.length) return [];
-    const isReturn = directory.formerHostnames.includes(toHostName(node).hostname);
-    return { node: from, path, isReturn, target: directory.target };
-  });
 }

@@ -22,7 +22,7 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { checkMovingContainers } from "../../operations/local-data/check-image-volumes.ts";
-import { checkMovedDirectories } from "../../operations/local-data/check-moved-directories.ts";
+import { checkMovedData } from "../../operations/local-data/check-moved-data.ts";
 import { readLocalData, requestLocalData } from "../../operations/local-data/requests.ts";
 import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
@@ -77,7 +77,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     if (skipsCopy)
       await confirmRisks(
         context,
-        await checkMovedDirectories(context, task, target),
+        await checkMovedData(context, task, target),
         `cannot move ${key}`,
       );
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };

@@ -13,7 +13,7 @@ import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
-import { describeDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
+import { findDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
 import { requestLocalData } from "../../operations/local-data/requests.ts";
 import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
@@ -33,7 +33,7 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     force: {
       kind: "switch",
       short: "f",
-      summary: "continue with an empty volume if the node has no data in it",
+      summary: "continue even if the copy is empty, or may lack some of the protected data",
     },
   },
   async run(context, { names: [volume], flags }) {
@@ -56,11 +56,20 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       ? inspectPath(context, node, volume)
       : inspectCopy(client, node, volume));
     const contents = (inspection && (inspection.hasFiles ? "files" : "empty")) ?? "";
-    if (kind === "path" && contents === "files" && flags.force !== true) {
-      const why = await describeDoubtfulChoice(context, { node, path: volume });
-      const remedy =
-        "copy the files that it lacks, and any that are newer on the other node; only to continue without them, add --force";
-      if (why !== undefined) throw new CliError("failed", { what, why, remedy });
+    // The leader refuses a copy that is known to be empty, and a path about which its node says nothing.
+    const isCandidate = kind === "path" ? contents === "files" : contents !== "empty";
+    const doubt =
+      isCandidate &&
+      flags.force !== true &&
+      (await findDoubtfulChoice(context, { name: volume, node }));
+    if (doubt) {
+      const copy =
+        kind === "path"
+          ? "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'"
+          : "to take the current data there, run 'swarmctl service move SERVICE.SLOT NODE'";
+      const first = doubt.cause === "unreachable" ? "bring that node back if you can" : copy;
+      const remedy = `${first}; to continue with the chosen copy as it is, add --force`;
+      throw new CliError("failed", { what, why: doubt.why, remedy });
     }
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
     const choice = await requestLocalData(client, "ChooseCopy", request, what);

@@ -28,9 +28,11 @@ export async function loadVolumeIndex(client: ControlClient): Promise<SwarmState
 interface InspectionQuery {
   /** Also measures a path of the host. */
   readonly size?: boolean;
-  /** Also counts the files at a path of the host. */
-  readonly count?: boolean;
-  /** The entries that `isBare` does not count. */
+  /** Returns only `digests`. */
+  readonly digest?: boolean;
+  /** Makes the digests cover the files' contents. */
+  readonly contents?: boolean;
+  /** The entries that `isBare` and the digests omit. */
   readonly ignore?: readonly string[];
 }
 
@@ -54,10 +56,10 @@ export async function inspectCopy(
 }
 
 const pathAnswerMsMax = 10_000;
-/** A count visits every file. */
-const countMsMax = 120_000;
+/** A digest visits every file. */
+const digestMsMax = 120_000;
 
-/** Returns undefined if the node cannot tell, or the user may not ask. */
+/** Returns undefined if the node cannot tell, or the user may not ask. `path` can also be a volume's name. */
 export async function inspectPath(
   { client, pause }: CommandContext,
   node: Node,
@@ -66,7 +68,7 @@ export async function inspectPath(
 ): Promise<VolumeInspection | undefined> {
   if (node.status.state !== "READY" || !hasFeature(node, "host-paths")) return undefined;
   const answered = new AbortController();
-  const limitMs = query.count ? countMsMax : pathAnswerMsMax;
+  const limitMs = query.digest ? digestMsMax : pathAnswerMsMax;
   const timeout = pause(limitMs, answered.signal).then(() => undefined);
   return await Promise.race([inspectCopy(client, node, toRequestName(path), query), timeout])
     .catch(() => undefined)

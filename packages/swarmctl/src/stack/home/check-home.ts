@@ -234,20 +234,16 @@ async function checkMove(
   }
   // The other checks follow even then, so that the user learns of every obstacle while the stack still runs.
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return mustStop;
-  const move = source && target && { mount, source, from, target, to };
-  const isCompared = isProtectedData(mount, facts) && found?.hasFiles && left?.hasFiles !== false;
-  const verdict = isCompared && move && (await judgeCopy(context, move));
-  const partial = typeof verdict === "object" && verdict;
-  if (partial) risks.push(partial);
+  const isLocal = data.some((it) => it.name === from && it.isOnOwnDisk);
+  const isOnShare = !isLocal && from === to && found?.hasFiles && found.isLocal === false;
+  const isCompared = isProtectedData(mount, facts) && !isOnShare && !isUnused;
+  const givenUp = { name: from, hostname: origin, node: source, isUnused: false };
+  const move = target && { mount, left: givenUp, target, to, skipped, mustStop };
+  const risk = isCompared && move && (await judgeCopy(context, move));
+  if (risk) risks.push(risk);
   if (target && checkCopy({ mount, path: to, nodes: [target] }, from, facts, problems)) return true;
-  if (partial || (isUnused && found?.hasFiles)) return true;
-  if (isCompared && !verdict)
-    problems.cannot(mount.place, {
-      what,
-      why: `its files cannot be compared with the current ones in ${from} on ${origin}`,
-      remedy: `bring that node back; if it is lost, --lenient uses the files that are in ${to}`,
-    });
-  else if (found?.hasFiles && !mustStop)
+  if ((isCompared && move) || (isUnused && found?.hasFiles)) return true;
+  if (found?.hasFiles && !mustStop)
     problems.warn(mount.place, {
       what: `${nameMount(mount)} will use the files that are already in ${to} on ${home.hostname}`,
       why: `they have not been compared with the current ones in ${from} on ${origin}`,

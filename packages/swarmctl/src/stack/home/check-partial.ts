@@ -1,43 +1,55 @@
-// Notices that a new home has only a part of a directory, as after an interrupted copy.
+// Notices that a new home may lack some of a directory's files.
 
 import type { Node } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
 import type { Problems } from "@swarmkit/spec/compose";
+import type { GivenUp } from "@swarmkit/spec/local-data-operations";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { compareCopy } from "../../operations/local-data/compare-copies.ts";
+import { findDifference, findDoubt } from "../../operations/local-data/compare-copies.ts";
 import { type Risk, tellRisks } from "../../operations/risks.ts";
 import type { HomeFacts } from "./choose-home.ts";
 import { formatCopy } from "./copy-command.ts";
+import { placeholders } from "./home-contents.ts";
 import type { RelativeMount } from "./relative-mounts.ts";
 
 interface DirectoryMove {
   readonly mount: RelativeMount;
-  readonly source: Node;
-  readonly from: string;
+  readonly left: GivenUp;
   readonly target: Node;
   readonly to: string;
+  /** The inner mounts that already have files on the target. */
+  readonly skipped: readonly string[];
+  /** Whether the deployment is refused because of a running writer. */
+  readonly mustStop: boolean;
 }
 
 /**
- * Returns whether the copy is known to be whole, or the risk if it is not. `--lenient` does not waive that, because a return to
- * an earlier home needs that flag after every copy.
+ * Returns a risk unless the copy is known to have everything. `--lenient` does not waive that, because a return to an earlier
+ * home needs that flag after every copy.
  */
 export async function judgeCopy(
   context: CommandContext,
-  { from, mount, source, target, to }: DirectoryMove,
-): Promise<Risk | boolean> {
-  const found = await compareCopy(
-    context,
-    { node: source, path: from },
-    { node: target, path: to },
-  );
-  if (!found?.shortage) return found !== undefined;
-  const copy = formatCopy({ from, host: nodeName(target), to });
+  { left, mount, mustStop, skipped, target, to }: DirectoryMove,
+): Promise<Risk | undefined> {
+  const { hostname, name, node } = left;
+  const ignore = [...placeholders, ...skipped].map((tail) => `/${tail}`);
+  const copy = { node: target, name: to, ignore };
+  const doubt = await (mustStop && node
+    ? findDifference(context, { name, node }, copy)
+    : findDoubt(context, left, copy));
+  if (doubt === undefined) return undefined;
+  const command = formatCopy({ from: name, host: nodeName(target), to, skipped });
+  const remedy = `move any earlier copy away, and copy the files from ${hostname}: ${command}`;
+  const remedies = {
+    unreachable: `bring ${hostname} back if you can`,
+    writer: `stop that writer; then ${remedy}`,
+    difference: remedy,
+  };
   return {
     risk: nameRisk("drop", mount.owner.name, mount.target),
-    reason: `service ${mount.owner.name} will not see all of its files, because ${found.shortage}`,
-    remedy: `if those files are an incomplete copy, complete it, or move it away and copy them from ${nodeName(source)}: ${copy}`,
+    reason: `service ${mount.owner.name} may not see all of its files: ${doubt.why}`,
+    remedy: remedies[doubt.cause],
   };
 }
 

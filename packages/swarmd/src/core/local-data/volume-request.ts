@@ -45,7 +45,8 @@ const requests = {
     query: {
       outer: "text?",
       size: "flag?",
-      count: "flag?",
+      digest: "flag?",
+      contents: "flag?",
       subpath: "text?",
       tasks: "flag?",
       except: "list?",

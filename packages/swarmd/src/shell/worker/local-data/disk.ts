@@ -81,8 +81,12 @@ export interface Finder {
   measure(directory: string, signal: AbortSignal): Promise<VolumeSize>;
   /** Returns the disk usage in bytes. */
   measureUsage(place: DataPlace, signal: AbortSignal): Promise<number>;
-  /** Unlike the disk usage, the result is the same for a copy on any file system. Undefined if something cannot be read. */
-  countFiles(place: DataPlace, signal: AbortSignal): Promise<VolumeInspection["counted"]>;
+  /** Only the paths in `ignore`, which start with a slash, are omitted. Returns undefined if something cannot be read. */
+  digestCopy(
+    place: DataPlace,
+    query: Pick<VolumeQuery<"inspect">, "contents" | "ignore">,
+    signal: AbortSignal,
+  ): Promise<VolumeInspection["digests"]>;
   isChangedSince(directory: string, time: Millis, signal: AbortSignal): Promise<boolean>;
   /** Lists the files that changed since a checkpoint. rsync alone would miss those with the same size and mtime. */
   listChanges(directory: string, call: Call<"changes">): Bytes;

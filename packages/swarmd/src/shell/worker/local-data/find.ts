@@ -11,7 +11,20 @@ const measureScript = `rsync --version > /dev/null && {
   du -s -B1 .; du -s -b .; find . -type f -size +0 -printf '%S\\n' | grep -qE '^0|e-' || echo dense
 } 2> /dev/null`;
 
+/** sha256sum escapes a newline in a name, and has no `-z` before coreutils 8.30. */
+const digestScript = `root="./$1"; contents=$2; shift 2
+walk() { find "$root" \\( -false "$@" || printf '\\0unreadable\\0'; }
+walk "$@" \\) -prune -o -type f -printf 'layout f %s %P\\0' -o \\( -type d -o -type l \\) -printf 'layout %y %P//%l\\0'
+if [ -z "$contents" ]; then walk "$@" \\) -prune -o -type f -printf '%Ts %P\\0'
+else walk "$@" \\) -prune -o -type f -exec sha256sum {} + | tr '\\n' '\\0'
+fi`;
+
 const listedFilesMax = 10;
+
+/** The hashes are added up, because the order of a directory's entries differs between file systems. */
+function hashRecord(record: string): bigint {
+  return createHash("sha256").update(record, "latin1").digest().readBigUInt64BE();
+}
 
 export const finder: Finder = {
   async sync(directory, signal) {
@@ -30,17 +43,22 @@ export const finder: Finder = {
     return Number.parseInt(usage, 10);
   },
 
-  async countFiles({ directory, file = "" }, signal) {
-    const script = `find "./$1" -path ./lost+found -prune -o -type f -printf '%s %Ts\\0' || printf 'unreadable\\0'`;
-    const program = startConfined({ directory, access: "ro", script, words: [file], signal });
-    let [files, bytes, modifiedAt] = [0, 0, 0];
+  async digestCopy({ directory, file = "" }, { contents, ignore = [] }, signal) {
+    const pruned = ["/lost+found", ...ignore].flatMap((path) => [
+      "-o",
+      "-path",
+      `.${path.replace(/[*?[\\]/g, "\\$&")}`,
+    ]);
+    const words = [file, contents ? "contents" : "", ...pruned];
+    const program = startConfined({ directory, access: "ro", script: digestScript, words, signal });
+    let [layout, files] = [0n, 0n];
     for await (const record of readRecords(streamOutput(program))) {
-      const [size, time] = String(record).split(" ");
-      files += 1;
-      bytes += Number(size);
-      modifiedAt = Math.max(modifiedAt, Number(time));
+      if (record === "unreadable") return undefined;
+      if (record.startsWith("layout ")) layout += hashRecord(record);
+      // A single file can have another name on each host.
+      else files += hashRecord(file === "" ? record : record.replace(/ {2}.*/s, ""));
     }
-    return Number.isNaN(bytes) ? undefined : { files, bytes, modifiedAt };
+    return { layout: layout.toString(16), files: files.toString(16) };
   },
 
   async isChangedSince(directory, time, signal) {
@@ -66,10 +84,8 @@ export const finder: Finder = {
   async digest(directory, signal) {
     const script = `exec find . -printf '%p %y %m %U %G %l' \\( -type f -printf ' %s %Ts' , -printf '\\0' \\)`;
     const program = startConfined({ directory, access: "ro", script, signal });
-    // A sum does not depend on the order of the entries, which differs between file systems.
     let sum = 0n;
-    for await (const entry of readRecords(streamOutput(program)))
-      sum += createHash("sha256").update(entry, "latin1").digest().readBigUInt64BE();
+    for await (const entry of readRecords(streamOutput(program))) sum += hashRecord(entry);
     return sum.toString(16);
   },
 

@@ -48,6 +48,10 @@ export const handlers: Handlers = {
   async inspect({ volumes, name, query, signal }) {
     const { disk } = volumes;
     const path = readRequestName(name);
+    if (query.digest) {
+      const digests = await disk.digestCopy(await volumes.locateData(name, signal), query, signal);
+      return { hasFiles: true, isModified: false, digests };
+    }
     if (query.except?.length) {
       const { directory, file } = await volumes.locateData(name, signal);
       const otherFiles = file ? [] : await disk.listFiles(directory, query.except, signal);
@@ -68,9 +72,6 @@ export const handlers: Handlers = {
         isBare:
           found.pathType === "directory" &&
           (await isBareTree(disk, path, query.ignore).catch(() => false)),
-        counted: query.count
-          ? await disk.countFiles(await volumes.locateData(name, signal), signal)
-          : undefined,
         freeBytes: found.pathType === "directory" ? await findRoom(disk, path) : undefined,
         isReadOnly: await disk.isReadOnly(path),
         mountPoint: findMountPoint(disk, real),

@@ -1,0 +1,137 @@
+// Finds the protected data that a choice, or a move without a copy, gives up for whatever another node has.
+
+import type { Node, Task } from "@swarmkit/proto/types";
+import { isNodeLost } from "../fitness/judge-fitness.ts";
+import { isWanted, mayBeRunning } from "../liveness.ts";
+import { isUnusedCopy } from "../records/volume-copies.ts";
+import type { SwarmState } from "../swarm-state.ts";
+import { compareTaskStates } from "../task-state.ts";
+import { type Binding, bindingsOf } from "./bindings.ts";
+import { isOnNode } from "./current-copies.ts";
+import { toData } from "./data.ts";
+import { isOnShare, isWithin, toHostName } from "./directories.ts";
+import { findNodeOf, findStackHome, listDirectories } from "./directory-locator.ts";
+import { isTemplated } from "./local-volumes.ts";
+import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
+import { describeLeftUser } from "./path-users.ts";
+import { protectsData } from "./protection.ts";
+import { chooseRival } from "./rival-directories.ts";
+import { listSeparateWriters } from "./separate-writers.ts";
+import { findExpandedDirectory } from "./templated-sources.ts";
+import { currentOf } from "./volume-index.ts";
+import { sharersOf } from "./volume-locator.ts";
+import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
+
+export interface GivenUp {
+  /** A volume's name, or a path of the host. */
+  readonly name: string;
+  readonly hostname: string;
+  /** Undefined if the host has left the swarm. */
+  readonly node: Node | undefined;
+  /** Whether it is not known to have had files. Otherwise, an empty one may only lack its disk. */
+  readonly isUnused: boolean;
+}
+
+/** Returns the data of which the chosen one is meant to be a copy. Rivals are expected to differ, so they have none. */
+export function listGivenUpByChoice(
+  state: SwarmState,
+  name: string,
+  node: Node,
+): readonly GivenUp[] {
+  if (toData(name).kind === "path") return listPaths(state, findSpelling(state, name), node);
+  const [current, ...others] = currentOf(state, name);
+  if (current === undefined || others.length > 0 || current.rivals.length > 0) return [];
+  const { record } = current;
+  const isProtected = sharersOf(state, name).some((it) => protectsData(state, it.service.spec));
+  if (!isProtected || isOnNode(current, node.id) || record.presence === "missing") return [];
+  const source = findNodeOf(state, record);
+  if (source?.id === node.id) return [];
+  return [{ name, hostname: record.hostname, node: source, isUnused: isUnusedCopy(record) }];
+}
+
+/** Returns nothing if the leader will refuse the choice. */
+function listPaths(state: SwarmState, path: string, node: Node): readonly GivenUp[] {
+  const rival = chooseRival(state, path, node);
+  if (rival && "why" in rival) return [];
+  const left = (rival ?? choosePath(state, path, node)).leftHostnames;
+  if ("why" in relocatePath(state, path, left, node)) return [];
+  const written = listDirectories(state).filter((it) => it.isWritable && isWithin(it.path, path));
+  const parts = written.filter((it) => it.path !== path && it.formerHostnames.length > 0);
+  if (rival && parts.length === 0) return [];
+  return left.flatMap((hostname) => {
+    const own = written.filter((it) => it.hostname === hostname);
+    const returning = own.filter((it) => it.formerHostnames.includes(toHostName(node).hostname));
+    // A part has been the only files of the directory on its new host.
+    const paths = rival && returning.length > 0 ? returning.map((it) => it.path) : [path];
+    const source = findNodeOf(state, { hostname, nodeId: "" });
+    const isUnused = own.every((it) => it.identity === "");
+    return [...new Set(paths)].map((name) => ({ name, hostname, node: source, isUnused }));
+  });
+}
+
+/** Returns nothing if the leader will refuse the move. A deployment has compared the directories of a stack's home. */
+export function listGivenUpByMove(
+  state: SwarmState,
+  { serviceId, slot }: Task,
+  node: Node,
+): readonly (GivenUp & Pick<Binding, "isFree" | "kind" | "targets">)[] {
+  const service = state.get("service", serviceId);
+  if (!service || !protectsData(state, service.spec)) return [];
+  const user = slotOfService(service, slot);
+  const home = findStackHome(state, user);
+  const isRefused =
+    isNodeLost(node) ||
+    (home !== undefined && findNodeOf(state, home)?.id !== node.id) ||
+    describeLeftUser(state, service, slot, node) !== undefined ||
+    listSeparateWriters(state, user).some(
+      (it) => it.nodeId === node.id && it.own.role !== "shared",
+    );
+  if (isRefused) return [];
+  return bindingsOf(state, user).flatMap((binding) => {
+    const { isFree, isProject, isWritable, kind, location, targets } = binding;
+    const { directory, name } = expand(state, user, binding);
+    if (!isWritable || binding.role === "scratch" || isProject || kind === "anonymous") return [];
+    if (isOnShare(directory) || directory?.rivalHostnames?.length) return [];
+    if (location && isOnNode(location.current, node.id)) return [];
+    const copy = location?.current.record;
+    // A node that keeps no markers has only the slot's place.
+    const host = directory ?? copy ?? binding.place;
+    if (host === undefined || copy?.presence === "missing") return [];
+    const source = location?.node ?? findNodeOf(state, host);
+    if (source?.id === node.id) return [];
+    const isUnused = directory
+      ? directory.identity === ""
+      : copy !== undefined && isUnusedCopy(copy);
+    return { name, hostname: host.hostname, node: source, isUnused, isFree, kind, targets };
+  });
+}
+
+/** Returns a task on the node that writes to the data or to a part of it, or is about to. */
+export function findRunningWriter(state: SwarmState, name: string, node: Node): Task | undefined {
+  const isStarting = (task: Task): boolean =>
+    isWanted(task) &&
+    compareTaskStates(task.status.state, "ASSIGNED") >= 0 &&
+    compareTaskStates(task.status.state, "STARTING") < 0;
+  return state
+    .find("task", { by: "node", nodeId: node.id })
+    .filter((task) => mayBeRunning(task) || isStarting(task))
+    .find((task) =>
+      bindingsOf(state, task)
+        .filter(({ isWritable }) => isWritable)
+        .some((it) =>
+          it.kind === "path" ? isWithin(expand(state, task, it).name, name) : it.name === name,
+        ),
+    );
+}
+
+/** A path that is named after its node is another one on the target. It keeps its template, so it equals no copy. */
+function expand(
+  state: SwarmState,
+  user: VolumeUser,
+  binding: Binding,
+): Pick<Binding, "directory" | "name"> {
+  const { kind, name } = binding;
+  if (kind !== "path" || !isTemplated(name) || name.includes(".Node")) return binding;
+  const directory = findExpandedDirectory(state, name, user);
+  return directory ? { directory, name: directory.path } : binding;
+}

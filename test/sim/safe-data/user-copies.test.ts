@@ -1,0 +1,110 @@
+// The swarm switches to a copy that the user has made only if it has everything, or with consent.
+import { expect, test } from "vitest";
+import type { Files } from "../node/memory-files.ts";
+import { Scenario } from "./scenario.ts";
+
+const path = "/srv/files";
+const consent = "--accept-risk drop:shop_db:/a";
+
+async function start(source: string, defaults = "safe; ") {
+  const scenario = new Scenario(1);
+  for (const step of `${defaults}file accept db /a=${source}; write; wait 4`.split("; "))
+    await scenario.do(step);
+  const { world } = scenario;
+  const host = () => world.hosts.find((it) => it.listRunning().length > 0);
+  const [from, to] = [host(), world.hosts.find((it) => it !== host())];
+  const run = (line: string) => world.run({ line });
+  const refuse = async (line: string, ...texts: readonly string[]): Promise<void> => {
+    const { exitCode, stderr } = await run(line);
+    expect(exitCode, stderr).toBe(1);
+    for (const text of texts) expect(stderr).toContain(text);
+  };
+  const succeed = async (line: string): Promise<void> => {
+    const { exitCode, stderr } = await run(line);
+    expect(exitCode, stderr).toBe(0);
+  };
+  const move = `service move shop_db.1 ${to.name} --no-copy`;
+  return { from, host, move, refuse, succeed, to, world };
+}
+
+test.each<[string, Files, string]>([
+  ["partial", { "done/a": "1" }, "other files or sizes"],
+  ["older than a rename", { "new/a": "1", z: "2" }, "other files or sizes"],
+  ["older than a deletion", { "done/a": "1", b: "3", z: "2" }, "other files or sizes"],
+  ["stale, with fresh mtimes", { "done/a": "1", z: "1" }, "other contents"],
+  ["exact, with fresh mtimes", { "done/a": "1", z: "2" }, ""],
+  ["of a lost node", { "done/a": "1", z: "2" }, "cannot be asked"],
+])("the choice of a copy that is %s", async (kind, files, reason) => {
+  const { from, host, refuse, succeed, to, world } = await start(path);
+  await succeed("service scale shop_db=0");
+  await world.wait(15_000);
+  const written = from.node.read(path);
+  from.node.write(path, { "done/a": "1", z: "2" });
+  await world.wait(2000);
+  to.node.write(path, { ...written, ...files });
+  if (kind === "of a lost node") await world.do(`power-off ${from.name}`);
+  const choose = `volume choose ${path} --node ${to.name}`;
+  if (reason !== "") await refuse(choose, reason, "--force");
+  await succeed(reason === "" ? choose : `${choose} --force`);
+  await succeed("service scale shop_db=1");
+  expect(host()?.name).toBe(to.name);
+});
+
+test.each([path, "own"])("--no-copy is a risk while a task writes to %s", async (source) => {
+  const { from, host, move, refuse, succeed, to } = await start(source);
+  if (source === path) to.node.write(path, from.node.read(path));
+  await refuse(move, "shop_db is still writing", consent);
+  expect(host()?.name).toBe(from.name);
+  await succeed(`${move} ${consent}`);
+  expect(host()?.name).toBe(to.name);
+});
+
+test.each([path, "own"])("--no-copy is a risk while the node of %s is down", async (source) => {
+  const { from, move, refuse, succeed, to, world } = await start(source);
+  if (source === path) to.node.write(path, from.node.read(path));
+  await world.do(`power-off ${from.name}`);
+  await refuse(move, "cannot be asked", consent);
+  await world.wait(40_000);
+  await refuse(move, "cannot be asked", consent);
+  await succeed(`${move} ${consent}`);
+  expect(to.listRunning()).toHaveLength(1);
+});
+
+test("a replica that waits needs no consent to move to an exact copy", async () => {
+  const { from, host, move, refuse, succeed, to, world } = await start(path);
+  await succeed(`node update ${from.name} --availability drain`);
+  await world.wait(30_000);
+  await refuse(move, "has no files", consent);
+  to.node.write(path, from.node.read(path));
+  await succeed(move);
+  expect(host()?.name).toBe(to.name);
+});
+
+test("the files at a path with a template are compared too", async () => {
+  const { from, move, refuse, succeed, to, world } = await start("/srv/{{.Task.Slot}}");
+  await refuse(move, "still writing to /srv/1", consent);
+  await succeed(`node update ${from.name} --availability drain`);
+  await world.wait(30_000);
+  await refuse(move, "has no files", consent);
+  to.node.write("/srv/1", from.node.read("/srv/1"));
+  await succeed(move);
+});
+
+test("the return to an outdated volume needs consent", async () => {
+  const { from, refuse, succeed, to, world } = await start("own");
+  await succeed(`service move shop_db.1 ${to.name}`);
+  await world.do("write");
+  await succeed(`node update ${to.name} --availability drain`);
+  await world.wait(30_000);
+  await refuse(`service move shop_db.1 ${from.name} --no-copy`, "has other", consent);
+  const choose = `volume choose ${to.listVolumes()[0]} --node ${from.name}`;
+  await refuse(choose, "has other", "--force");
+  await succeed(`${choose} --force`);
+});
+
+test.each([path, "own"])("without protection, --no-copy leaves %s unasked", async (source) => {
+  const { host, move, succeed, to } = await start(source, "");
+  if (source === path) to.node.write(path, { other: "1" });
+  await succeed(move);
+  expect(host()?.name).toBe(to.name);
+});
