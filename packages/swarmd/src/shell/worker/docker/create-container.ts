@@ -5,6 +5,7 @@ import type { Mount, Task } from "@swarmkit/proto/types";
 import type { MemberRole } from "@swarmkit/spec/pods";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions, MountSettings } from "dockerode";
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { memoryDirectory } from "../executor/memory-files.ts";
 import { ExecutorError, type TaskFile } from "../executor/port.ts";
@@ -87,6 +88,21 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   } catch (error) {
     throw hidesFiles(error) ? new ExecutorError("rejected", hiddenFiles) : error;
   }
+  await completeMountpoints(creation, signal);
+}
+
+/**
+ * The engine creates missing directories only when it mounts them. The node can still refuse to start a protected task,
+ * whose slot by then counts as having had them, so that no later task may create them. A look at the container's files
+ * has the engine mount them now, which also gives them the right owner in a user namespace.
+ */
+async function completeMountpoints(creation: Creation, signal: AbortSignal): Promise<void> {
+  const { container, engine, task, wholeTask } = creation;
+  const mayCreate = task.spec.container?.mounts.some((it) => it.bindOptions?.createmountpoint);
+  if (!mayCreate || readKeepLabel(wholeTask) === undefined) return;
+  const { Id } = await container.inspector.inspect(signal);
+  // The start reports a mount that fails.
+  await orAborted(Promise.allSettled([engine.measureFile(Id, "/")]), signal);
 }
 
 /** If this fails, the engine reports the missing path. */

@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { taskName } from "@swarmkit/spec";
-import { serviceMarkers } from "@swarmkit/spec/labels";
+import { serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
@@ -291,6 +291,19 @@ test("an engine that cannot see a task's files is rejected with advice", async (
   await controller.remove(signal);
 });
 
+test("a protected task's new directory is mounted, and so created, before its start", async () => {
+  const bindOptions = { createmountpoint: true };
+  const mounts = [
+    { type: "BIND", source: join(directory, "d"), target: "/d", bindOptions },
+  ] as const;
+  const annotations = { labels: { [taskMarkers.keepsVolumes]: "" } };
+  const own = aTask({ ...task, annotations, spec: { container: { image: "web:1", mounts } } });
+  const states: string[] = [];
+  behaviour = { archive: (response) => response.end(() => states.push(state)) };
+  await executor.controller(own).prepare(signal);
+  expect(states).toEqual(["created"]);
+});
+
 function answer(request: IncomingMessage, response: ServerResponse): void {
   const route = routeOf(request);
   const special = behaviour[route];
@@ -348,6 +361,7 @@ function routeOf({ method, url = "" }: IncomingMessage): string {
   if (url.endsWith("/connect")) return "connect";
   if (url.includes("/containers/create")) return "create";
   if (url.includes("/containers/json")) return "list";
+  if (url.includes("/archive")) return "archive";
   if (url.endsWith("/start")) return "start";
   if (url.includes("/stop")) return "stop";
   return method === "DELETE" ? "remove" : "look";
