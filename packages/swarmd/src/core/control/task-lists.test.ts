@@ -1,3 +1,4 @@
+import { wireTexts } from "@swarmkit/spec/text";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
@@ -28,6 +29,13 @@ function listIds(isAll: boolean): string {
 
 test("tasks are sorted by service name and slot, newest first within a slot", () => {
   expect([listIds(true), listIds(false)]).toEqual(["debca", "deba"]);
+});
+
+test("a task that refuses to stop is listed after its service's removal", () => {
+  const status = { state: "RUNNING", err: wireTexts.keysUnsaved.format("no space") } as const;
+  const task = aTask({ id: "held", serviceId: "gone", desiredState: "REMOVE", status });
+  const view = new ControlCaller().add("task", task).store.view();
+  expect([...listTasksInOrder(view, false)].flat()).toMatchObject([{ id: "held" }]);
 });
 
 test("a long list is paginated", () => {

@@ -3,18 +3,19 @@
 import type { Task } from "@swarmkit/proto/types";
 import { compareSlots, compareText, isCurrent } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import { describeRefusedStop } from "@swarmkit/spec/problems";
 import type { ReadView } from "../store/types.ts";
 
 /** Maximum number of objects per page. Preparing a full page takes a few milliseconds. */
 export const pageMax = 500;
 
 /**
- * Returns pages of tasks in display order, with only current tasks unless `isAll` is set. The tasks are selected
- * immediately, and sorted lazily as pages are consumed.
+ * Returns pages of tasks in display order, with only current tasks and those that refuse to stop unless `isAll` is set.
+ * The tasks are selected immediately, and sorted lazily as pages are consumed.
  */
 export function listTasksInOrder(view: ReadView, isAll: boolean): Iterable<readonly Task[]> {
   const all = view.find("task", { by: "all" }).filter((task) => !isContainerAttachment(task));
-  const found = isAll ? all : all.filter(isCurrent);
+  const found = isAll ? all : all.filter((it) => isCurrent(it) || describeRefusedStop(it));
   const services = [...Map.groupBy(found, ({ serviceId }) => serviceId)].map(([id, tasks]) => ({
     name: view.get("service", id)?.spec.annotations.name || id,
     tasks,
