@@ -49,7 +49,7 @@ export const areas: Readonly<Record<string, Area>> = {
     ["examples/", "test/stacks/"],
   ),
   executors: area(
-    `container-* docker-copy-up docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
+    `container-* docker-copy-up docker-databases docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
      masked-values node-faults one-off-tasks pod* port-forward restart* service-* task-exec`,
     core("agent container engine-exchange log-search"),
     shell("log-search worker/agent worker/docker worker/executor worker/logs worker/process"),

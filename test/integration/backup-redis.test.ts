@@ -31,7 +31,8 @@ async function save(flags: readonly string[], settings = "", env = {}, more = ""
   const processes = [`redis-server 127.0.0.1:${port}`];
   const dataPaths = [more === "elsewhere" ? `${directory}-other/data` : directory];
   const program = { image: "mycache", command, processes, dataPaths };
-  const { env: own = [], words = ["true"] } = planRedisSave(program, "save") ?? {};
+  const request = more === "persists" ? more : "save";
+  const { env: own = [], words = ["true"] } = planRedisSave(program, request) ?? {};
   expect(words.join(" ")).not.toContain(password);
   const added = Object.fromEntries(own.map((it) => it.split(/=(.*)/s)));
   const options = { env: { ...process.env, ...env, ...added }, encoding: "utf8" } as const;
@@ -83,6 +84,14 @@ describe.runIf(hasProgramsFor("Redis's backup", ["redis-server"]))("Redis", () =
       stderr: "",
       isSaved: false,
     });
+  });
+
+  test.each([
+    ["", 0],
+    ['save ""\nappendonly yes', 0],
+    ['save ""', redisExit.hasNoSnapshots],
+  ])("with %j answers the question of its persistence with %i", async (settings, status) => {
+    expect(await save([], settings, {}, "persists")).toMatchObject({ status, isSaved: false });
   });
 
   test.each([

@@ -62,8 +62,10 @@ test.each([...removals, "service update shop_keys --force"])(
     await world.wait(120_000);
     expect(listRunning()).toEqual([id]);
     expect((await run(`task why ${id}`)).stdout).toContain(refusal);
+    expect((await run("status")).stdout).toContain(`'swarmctl task rm ${id}'`);
     host.agent.refuseStop = () => undefined;
     await world.wait(20_000);
+    expect((await run("status")).stdout).not.toContain(id);
     expect(listRunning()).not.toContain(id);
     expect(listRunning()).toHaveLength(line.includes("--force") ? 1 : 0);
   },

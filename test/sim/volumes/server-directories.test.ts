@@ -71,6 +71,7 @@ const home = "/var/lib/postgresql";
 
 test.each([
   [`data:${data}`, data, `${data}/pgdata`, "PG_VERSION", `PGDATA=${data}`],
+  [`data:${data}`, data, "/opt/pg", "PG_VERSION", `PGDATA=${data}`],
   ["/srv/pg:/pg", "/pg/a", "/pg", "a/PG_VERSION", "PGDATANEW=/pg"],
   [`data:${home}`, `${home}/18/docker`, `${home}/19/docker`, "18/docker/PG_VERSION", ""],
 ])("an image's PGDATA does not leave the database in %s", async (mount, old, next, file, env) => {
@@ -113,27 +114,3 @@ test.each([{}, { mode: "global" }])(
     ]);
   },
 );
-
-test.each([
-  [["PGDATA=/opt/pg"], "", "", false],
-  [["PG_MAJOR=17"], "-e PGDATA=/opt/pg", "-c fsync=on", false],
-  [["PG_MAJOR=17"], "-e PGDATA=/pg/data", "", true],
-  [["PG_MAJOR=17"], "-e PGDATA=/dev/shm/pg", "", true],
-  [["PGDATA=/opt/pg"], "--mount-role /opt/pg=scratch", "", true],
-  [["PGDATA=/opt/pg"], "", "pg_receivewal", true],
-  [[], "-e PGDATA=/opt/pg", "", true],
-  [[], "-e PGDATA=/opt/pg -e PG_VERSION=17", "", true],
-  [["PG_MAJOR=17", "PG_VERSION=17.2"], "-e PGDATA=/opt/pg -e PG_MAJOR=17", "", false],
-])("whether an image with %j, %j and %j starts on /pg is %s", async (env, flags, args, runs) => {
-  const world = new AnonymousWorld();
-  for (const { node } of world.hosts) node.imageEnv.set("server", env);
-  await world.ctl(
-    "cluster update --defaults safe",
-    `service create -d --name db --volume data:/pg ${flags} server ${args}`
-      .replace(/ +/g, " ")
-      .trim(),
-  );
-  await world.wait(10_000);
-  expect(world.list().length > 0).toBe(runs);
-  expect((await world.run({ line: "task why db" })).stdout.includes("is in no mount")).toBe(!runs);
-});

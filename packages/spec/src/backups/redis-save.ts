@@ -12,8 +12,11 @@ export interface RunningProgram {
   readonly dataPaths: readonly string[];
 }
 
-/** `ask` only finds out whether the server has keys to save. `stop` also shuts it down if only shells accompany it. */
-export type RedisRequest = "ask" | "save" | "stop";
+/**
+ * `ask` only finds out whether the server has keys to save, and `persists` whether it writes them in any way. `stop` also
+ * shuts it down if only shells accompany it.
+ */
+export type RedisRequest = "ask" | "persists" | "save" | "stop";
 
 export interface RedisSave {
   readonly words: readonly string[];
@@ -59,13 +62,14 @@ log_in() {
 }
 log_in || unreachable "redis-cli cannot reach it; set the service's variable REDISCLI_AUTH to its password"
 echo ${redisReached}
+[ "$SWARMKIT_REQUEST" = persists ] && has aof_enabled:1 && exit 0
 has aof_enabled:1 || has loading:1 || [ "$(ask config get save)" = save ] && exit 5
 dir=$(ask config get dir | sed -n '2{/^\//p;}')
 printf '%s\n' "$SWARMKIT_PATHS" | while IFS= read -r path; do
   real=$(cd "$path" 2> /dev/null && pwd -P || dirname "$path")
   case $dir/ in / | "$path"/* | "$real"/*) echo data ;; esac
 done | grep -q data || exit 5
-[ "$SWARMKIT_REQUEST" != ask ] || exit 0
+case $SWARMKIT_REQUEST in ask | persists) exit 0 ;; esac
 await() { while has rdb_bgsave_in_progress:1; do sleep 0.2 || sleep 1; done; }
 await
 case $(ask bgsave) in
@@ -113,6 +117,12 @@ export function planRedisSave(
   };
   const env = Object.entries(settings).map(([name, value]) => `SWARMKIT_${name}=${value}`);
   return { words: ["sh", "-c", script], env };
+}
+
+/** Returns the position of the server among a container's processes, or -1 if it only serves another program there. */
+export function findMainRedis(processes: readonly string[]): number {
+  const at = processes.findIndex((it) => !launcher.test(it));
+  return server.test(processes[at] ?? "") ? at : -1;
 }
 
 function runsRedis({ command, image, processes }: RunningProgram): boolean {

@@ -1,5 +1,6 @@
 // Has Redis and Valkey write their keys, for backups and for planned stops.
 export {
+  findMainRedis,
   planRedisSave,
   type RedisRequest,
   type RedisSave,

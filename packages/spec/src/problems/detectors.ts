@@ -24,6 +24,7 @@ import {
 import { detectUnfenced } from "./explain-fencing.ts";
 import { detectLostManager, detectNode, detectOutage } from "./node-problem.ts";
 import { type Problem, toProblem, type Undecided, type Verdicts } from "./problem.ts";
+import { detectEndangeredData } from "./refused-stop.ts";
 import { detectLostData, detectTasks, readSlots } from "./service-problem.ts";
 import type { SlotState } from "./slot-state.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
@@ -89,6 +90,10 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "cron-skipped": "A long run makes a cron job skip later runs.",
   }),
   row("service", detectLostData, { "data-missing": "A task is running without its local data." }),
+  row("node", detectEndangeredData, {
+    "database-unmounted": "A server keeps its database outside its task's mounts.",
+    "stop-refused": "A task keeps running, because a stop would lose data.",
+  }),
   row("swarm", detectUnprotectedData, {
     "data-unprotected":
       "A task could start without its local data, and sticky volumes have not been explicitly enabled or disabled.",

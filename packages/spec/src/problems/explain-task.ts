@@ -49,7 +49,11 @@ import { explainUpdate } from "./explain-update.ts";
 import { findLocalData, warnOfMove } from "./local-data.ts";
 import { placeOf } from "./predecessor.ts";
 import type { Reason } from "./reason.ts";
-import { adviseRefusedStop, describeRefusedStop } from "./refused-stop.ts";
+import {
+  adviseRefusedStop,
+  describeRefusedStop,
+  explainUnmountedDatabase,
+} from "./refused-stop.ts";
 import { latestTask } from "./slot-task.ts";
 import { findPortProblems } from "./taken-ports.ts";
 
@@ -155,8 +159,10 @@ function explainAssigned(
       isDisabled ? listFaults(node) : [explainEngine(node)],
     ];
   const brokenRule = facts.brokenRules?.get(id);
+  const unmounted = explainUnmountedDatabase(task);
   const known = [
     ...explainNode(node),
+    ...(unmounted === undefined ? [] : [unmounted]),
     ...explainKeptTask(task, facts.service, node),
     ...explainLeftData(task, facts.nodes),
     ...explainLocalRestart(task),

@@ -34,7 +34,13 @@ export { explainUnmoved } from "./node-problem.ts";
 export { findPredecessor, placeOf, type TasksByPlace, wasAlive } from "./predecessor.ts";
 export { type Problem, readProblem, toProblem, toProblemList, warning } from "./problem.ts";
 export { parseReason, type Reason } from "./reason.ts";
-export { adviseRefusedStop, describeRefusedStop, explainRefusedStop } from "./refused-stop.ts";
+export {
+  adviseRefusedStop,
+  describeRefusedStop,
+  explainRefusedStop,
+  explainUnmountedDatabase,
+  readUnmountedDatabase,
+} from "./refused-stop.ts";
 export {
   findHealth,
   type Health,

@@ -1,21 +1,72 @@
-// A node keeps a task running whose server cannot write the data that it has in memory, whatever the reason
-// for the stop. Only the deletion of the task, as by `task rm`, gives that data up.
+// A node keeps a task running, whatever the reason for the stop, if its server cannot write the data that it has in memory,
+// or has its database in no mount. Only the deletion of the task, as by `task rm`, gives that data up.
 
-import type { Task } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "../index.ts";
+import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { wireTexts } from "../text/wire-texts.ts";
+import type { Verdicts } from "./problem.ts";
+import type { Reason } from "./reason.ts";
+import type { SwarmFacts } from "./swarm-facts.ts";
+import { nameTask } from "./task-phase.ts";
 
 /** Returns why the task does not stop, to follow its name. */
 export function describeRefusedStop(task: Task): string | undefined {
   const { status } = task;
   const isRefused = !isWanted(task) && status.state === "RUNNING";
-  return isRefused && wireTexts.keysUnsaved.parse(status.err) ? status.err : undefined;
+  return isRefused && wireTexts.refusesStop(status.err) ? status.err : undefined;
 }
 
-export function adviseRefusedStop({ id }: Task): string {
-  return `it stops as soon as it can save, and 'swarmctl task exec ${id} sh' still reaches it; to give up its latest keys, run 'swarmctl task rm ${id}'`;
+export function adviseRefusedStop({ id, status }: Task): string {
+  const exec = `'swarmctl task exec ${id} sh'`;
+  const remove = `run 'swarmctl task rm ${id}'`;
+  return wireTexts.databaseHeld.parse(status.err)
+    ? `if you need the database, dump it first, since ${exec} still reaches it; to give it up, ${remove}`
+    : `it stops as soon as it can save, and ${exec} still reaches it; to give up its latest keys, ${remove}`;
 }
 
 export function explainRefusedStop(task: Task): string {
   return `a task of ${task.serviceAnnotations.name} ${task.status.err}; ${adviseRefusedStop(task)}`;
+}
+
+/** Returns the directory of the database that a running task has in no mount. */
+export function readUnmountedDatabase({ status: { err, state } }: Task): string | undefined {
+  if (state !== "RUNNING") return undefined;
+  return (wireTexts.databaseUnmounted.parse(err) ?? wireTexts.databaseHeld.parse(err))?.[0];
+}
+
+export function explainUnmountedDatabase(task: Task): Reason | undefined {
+  const path = readUnmountedDatabase(task);
+  if (path === undefined) return undefined;
+  return {
+    why: `it ${task.status.err}`,
+    remedy: `mount a volume at ${path}, or set the server's data directory to a mount; then dump the database if you need it, and discard it with 'swarmctl task rm ${task.id}'; if it is disposable, add ${path}=scratch to the label ${mountRolesPolicy.label} instead`,
+  };
+}
+
+/** Looks at a node's tasks, because a task that does not stop outlasts its slot and its service. */
+export function detectEndangeredData(
+  node: Node,
+  { state }: SwarmFacts,
+): Verdicts<"stop-refused" | "database-unmounted"> {
+  if (node.status.state === "DOWN") return [];
+  return state.find("task", { by: "node", nodeId: node.id }).flatMap((task) => {
+    const refusal = describeRefusedStop(task);
+    const reason = refusal
+      ? { why: `it ${refusal}`, remedy: adviseRefusedStop(task) }
+      : explainUnmountedDatabase(task);
+    if (reason === undefined) return [];
+    const code = refusal ? "stop-refused" : "database-unmounted";
+    return {
+      code,
+      id: `${code}/${task.id}`,
+      kind: "service",
+      name: task.serviceAnnotations.name,
+      severity: "error",
+      title: `Task ${nameTask(task, node)} ${refusal ? "cannot stop" : "can lose its database"}`,
+      reasons: [reason],
+      objectId: task.serviceId,
+      taskId: task.id,
+    } as const;
+  });
 }

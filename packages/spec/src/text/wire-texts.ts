@@ -24,7 +24,10 @@ export const wireTexts = {
   volumeInUse: define("volume {} is in use by container {}") as WireText,
   displacesFiles: define("the image's new VOLUME {} starts empty") as WireText,
   takeoverFailed: define("cannot get the files of the anonymous volume {}: {}") as WireText,
-  losesDatabase: define("PGDATA {} is in no mount") as WireText,
+  databaseUnmounted: define("^keeps its database in {}, which is in no mount") as WireText,
+  databaseHeld: define(
+    "^keeps running, because a stop would delete its database in {}, which is in no mount",
+  ) as WireText,
   movesDatabase: define("the image's PGDATA {} has no database") as WireText,
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
@@ -48,6 +51,11 @@ export const wireTexts = {
   logsIncomplete: define(
     "^warning: incomplete log stream. some logs could not be retrieved for the following reasons: {}",
   ) as WireText,
+
+  /** Whether a task's error says that its node will not stop it. */
+  refusesStop(err: string): boolean {
+    return [wireTexts.keysUnsaved, wireTexts.databaseHeld].some((it) => it.parse(err));
+  },
 
   /** Splits the refusal of a user, or an error about a policy, which ends with its own remedy. */
   parseRemedy(message: string): { readonly why?: string; readonly remedy?: string } | undefined {

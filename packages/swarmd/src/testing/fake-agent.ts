@@ -121,6 +121,12 @@ export class FakeAgent {
     held.isReported = false;
   }
 
+  /** Gives a task an error that does not end it. */
+  setError(taskId: string, err: string): void {
+    const held = this.#tasks.get(taskId);
+    if (held !== undefined) Object.assign(held, { err, isReported: false });
+  }
+
   /** Simulates a host reboot, which fails all unfinished tasks. */
   loseAll(err = ""): void {
     for (const held of this.#tasks.values()) {

@@ -1,6 +1,7 @@
 import { mayBeRunning } from "@swarmkit/spec";
 import { savesSnapshots } from "@swarmkit/spec/data-model";
-import { describeRefusedStop } from "@swarmkit/spec/problems";
+import { describeRefusedStop, readUnmountedDatabase } from "@swarmkit/spec/problems";
+import { toPrintable } from "../../format/printable.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
 import { removeEach } from "../../operations/remove-each.ts";
@@ -15,7 +16,10 @@ export const taskRemove: AnyCommand = defineCommand<object>({
       const task = await findTask(context, wanted);
       await context.client.call("RemoveTask", { taskId: task.id });
       const hasKeys = mayBeRunning(task) && hasProtectedData(task) && savesSnapshots(task.spec);
-      if (hasKeys || describeRefusedStop(task))
+      const database = readUnmountedDatabase(task);
+      if (database !== undefined)
+        context.tell(`Warning: task ${task.id} loses its database in ${toPrintable(database)}\n`);
+      else if (hasKeys || describeRefusedStop(task))
         context.tell(`Warning: task ${task.id} stops even if Redis cannot save its latest keys\n`);
     });
   },

@@ -22,7 +22,7 @@ export type Verdict =
   /** Also when the canaries are running and only the user can promote them, or only the stack's deployment can go on. */
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
-  | { readonly kind: "stop-refused"; readonly task: Task }
+  | { readonly kind: "stop-refused" | "database-unmounted"; readonly task: Task }
   | {
       readonly kind: "paused";
       readonly why: string;

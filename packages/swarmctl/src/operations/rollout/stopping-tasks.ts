@@ -1,15 +1,19 @@
 // A command that stops tasks with protected data is complete only when they have stopped, because the user's next step may
 // read their files.
 
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted, mayBeRunning } from "@swarmkit/spec";
+import { roleOf } from "@swarmkit/spec/data-model";
+import { listParents } from "@swarmkit/spec/directories";
 import { hostFaultsOf, isEngineFault } from "@swarmkit/spec/fitness";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import {
   adviseRefusedStop,
   describeRefusedStop,
   explainFault,
+  explainUnmountedDatabase,
   placeName,
+  readUnmountedDatabase,
 } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
@@ -23,7 +27,7 @@ export function hasProtectedData({ annotations, spec }: Task): boolean {
   return (spec.container?.mounts ?? []).some(({ readonly, type }) => !readonly && type !== "TMPFS");
 }
 
-/** Adjusts the verdict for the tasks that must stop. */
+/** Adjusts the verdict for the tasks that must stop, and for those that could not. */
 export function judgeStops(view: ServiceView, verdict: Verdict): Verdict {
   const { service } = view;
   if (service === undefined || (verdict.kind !== "under-way" && verdict.kind !== "done"))
@@ -32,6 +36,8 @@ export function judgeStops(view: ServiceView, verdict: Verdict): Verdict {
   // A hook does not need the old tasks, and has its own timeout.
   if (task && findHoldReason(service) !== "hook") return { kind: "stop-refused", task };
   if (verdict.kind !== "done") return verdict;
+  const unmounted = view.tasks.find((it) => view.isUpToDate(it) && endangersDatabase(it, service));
+  if (unmounted !== undefined) return { kind: "database-unmounted", task: unmounted };
   const isAwaited = (it: Task): boolean => canConfirmStop(view.findNode(it));
   return listSurplus(view).some(isAwaited) ? { kind: "under-way" } : verdict;
 }
@@ -53,6 +59,21 @@ export function toRefusedStopError(task: Task): CliError {
     why: `${placeName(task, task.slot === 0)} ${task.status.err}`,
     remedy: adviseRefusedStop(task),
   });
+}
+
+export function toUnmountedError(task: Task): CliError {
+  return new CliError("not-converged", {
+    what: `service ${task.serviceAnnotations.name} is running, but can lose its database`,
+    why: `${placeName(task, task.slot === 0)} ${task.status.err}`,
+    remedy: explainUnmountedDatabase(task)?.remedy ?? "",
+  });
+}
+
+/** The node takes a moment to learn of a new mark. */
+function endangersDatabase(task: Task, { spec }: Service): boolean {
+  const path = isWanted(task) ? readUnmountedDatabase(task) : undefined;
+  if (path === undefined) return false;
+  return ![path, ...listParents(path)].some((target) => roleOf(spec, { target }) === "scratch");
 }
 
 /** A full disk is no reason to stop waiting, because that is when a save fails. */

@@ -9,7 +9,7 @@ import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { Verdict } from "../rollout/judge.ts";
-import { toRefusedStopError } from "../rollout/stopping-tasks.ts";
+import { toRefusedStopError, toUnmountedError } from "../rollout/stopping-tasks.ts";
 
 interface Advice {
   /** How the user can change the service. */
@@ -66,6 +66,8 @@ export function endOf(
     }
     case "stop-refused":
       return toRefusedStopError(verdict.task);
+    case "database-unmounted":
+      return toUnmountedError(verdict.task);
     case "failed":
       return error("not-converged", "failed", verdict.why, orBack(see));
     case "stranded": {

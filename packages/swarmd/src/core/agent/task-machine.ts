@@ -320,7 +320,7 @@ export class TaskMachine {
       if (call === "update") this.#hasUpdate = true;
       // Preserve the error that explains why the task terminated or is being stopped.
       const { status } = this.#task;
-      const isHeld = wireTexts.keysUnsaved.parse(failure.message) !== undefined;
+      const isHeld = wireTexts.refusesStop(failure.message);
       if (this.#hasEnded || (isUnhealthy(status) && !isHeld)) return;
       this.#setStatus({ ...status, err: failure.message }, now);
     } else if (call === "shutdown") {

@@ -13,6 +13,9 @@ const ownPrefix = new RegExp(
   `^(?:(?:sidecar|step) [\\w.-]+: )?(?:(?:${unhealthy}|exited \\(\\d+\\)(?: with output)?|starting container failed|No such image|task: non-zero exit \\(\\d+\\)|task: exited \\(\\d+\\) before it became healthy)(?:: |$))?`,
 );
 
+/** The user must mount this directory, which is often the value of a variable. */
+const databasePrefix = /^keeps [\w ,]+ database in \/.*?, which is in no mount/;
+
 /** The phrases by which swarmctl chooses a remedy (`explain-failure.ts`) and driver options are found. */
 const phrases = new RegExp(
   [
@@ -77,7 +80,7 @@ export function withoutHealthOutput(message: string): string {
 }
 
 function maskError(message: string, rules: MaskRules, mask: Masker): string {
-  const prefix = ownPrefix.exec(message)?.[0] ?? "";
+  const prefix = (databasePrefix.exec(message) ?? ownPrefix.exec(message))?.[0] ?? "";
   return prefix + mask(message.slice(prefix.length), rules);
 }
 

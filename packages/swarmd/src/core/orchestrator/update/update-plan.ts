@@ -77,12 +77,7 @@ export function rollsBack(
 ): boolean {
   const failed = view.get("task", taskId);
   if (failed !== undefined && isFirstTakeover(view, failed)) return true;
-  const refusals = [
-    wireTexts.displacesFiles,
-    wireTexts.losesDatabase,
-    wireTexts.movesDatabase,
-    wireTexts.linkedWriter,
-  ];
+  const refusals = [wireTexts.displacesFiles, wireTexts.movesDatabase, wireTexts.linkedWriter];
   return action === "ROLLBACK" || refusals.some((it) => it.parse(failed?.status.err ?? ""));
 }
 

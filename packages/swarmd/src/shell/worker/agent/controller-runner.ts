@@ -185,11 +185,7 @@ export class ControllerRunner {
       if (call === "update" || expanded !== task) await controller.update(expanded);
     }
     if (call === "update") return undefined;
-    if (call === "wait") {
-      const exit = controller.wait(signal);
-      volumes?.watch(task, exit, (own) => controller.findUnsaved?.(task, own));
-      return await exit;
-    }
+    if (call === "wait") return await this.#wait(controller, task, signal);
     if (call === "awaitRecovery")
       return await (controller.awaitRecovery?.(signal) ?? controller.wait(signal));
     if (call === "start" || call === "restart") {
@@ -213,6 +209,28 @@ export class ControllerRunner {
       await controller[call](signal);
     }
     return undefined;
+  }
+
+  /** A retryable error becomes the running task's error, and the next wait follows. */
+  async #wait(controller: Controller, task: Task, outer: AbortSignal): Promise<TaskExit> {
+    const ended = readKeepLabel(task) === undefined ? undefined : new AbortController();
+    const signal = ended ? AbortSignal.any([outer, ended.signal]) : outer;
+    const exit = controller.wait(signal);
+    this.#options.volumes?.watch(task, exit, (own) => controller.findUnsaved?.(task, own));
+    if (ended === undefined) return await exit;
+    let notice: ExecutorError | undefined;
+    void controller.watchDatabases?.(task, signal).then((err) => {
+      if (err === undefined) return;
+      notice = new ExecutorError("unavailable", err);
+      ended.abort(abortReason);
+    });
+    try {
+      return await exit;
+    } catch (error) {
+      throw notice ?? error;
+    } finally {
+      ended.abort(abortReason);
+    }
   }
 
   /** What the old controller knows of the task's processes is about their last run. */

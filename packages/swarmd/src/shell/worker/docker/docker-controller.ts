@@ -60,6 +60,7 @@ import { checkNoRival } from "./rival-containers.ts";
 import type { StartCheck } from "./start-check.ts";
 import { TaskContainer } from "./task-container.ts";
 import { removeVolumes } from "./task-volumes.ts";
+import { UnmountedDatabases } from "./unmounted-databases.ts";
 import { findUnsupported, usesSubpath } from "./unsupported.ts";
 import { ensureVolume } from "./volume-conflict.ts";
 import type { Watchdog } from "./watchdog.ts";
@@ -86,6 +87,7 @@ export class DockerController implements Controller {
   readonly #lifecycle: TaskContainer | Pod;
   readonly #fallback: EngineFallback;
   readonly #servers: RedisServers;
+  readonly #databases: UnmountedDatabases;
   #task: Task;
   #watchdog: Watchdog | undefined;
   #hasUsedClient = false;
@@ -104,6 +106,7 @@ export class DockerController implements Controller {
     this.#fallback = new EngineFallback(task, [...containers.values()], options);
     const isValidPod = isPod(task.spec) && findPodProblem(task.spec) === undefined;
     const { clock, engine, events } = options;
+    this.#databases = new UnmountedDatabases({ clock, engine, redis: this.#servers });
     this.#lifecycle = isValidPod
       ? new Pod({ clock, engine, events, containers, task: () => this.#task })
       : this.#main;
@@ -198,8 +201,13 @@ export class DockerController implements Controller {
     return this.#servers.findUnsaved(task, signal);
   }
 
-  save(task: Task, signal: AbortSignal, isRemoval?: boolean): Promise<void> {
-    return this.#servers.save(task, signal, isRemoval);
+  watchDatabases(task: Task, signal: AbortSignal): Promise<string | undefined> {
+    return this.#databases.watch(task, signal);
+  }
+
+  async save(task: Task, signal: AbortSignal, isRemoval?: boolean): Promise<void> {
+    if (!isRemoval) await this.#databases.admitStop(task, signal);
+    await this.#servers.save(task, signal, isRemoval);
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {

@@ -6,19 +6,16 @@ import {
   planRedisSave,
   type RedisRequest,
   type RedisSave,
-  type RunningProgram,
   redisExit,
   redisReached,
-  toCommandLines,
 } from "@swarmkit/spec/redis";
 import { wireTexts } from "@swarmkit/spec/text";
-import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
-import { orAborted } from "../../base/or-aborted.ts";
 import { pause, waitAtMost } from "../../base/pause.ts";
 import { ExecutorError } from "../executor/port.ts";
-import { taskLabels } from "./container-config.ts";
+import { type DataContainer, listDataContainers, lookDelaysMs } from "./data-containers.ts";
 import type { Engine } from "./engine.ts";
 
 /** A server that takes longer to answer counts as unreachable. */
@@ -30,13 +27,7 @@ const turnMsMax: Millis = 3000;
 const removalMsMax: Millis = 10_000;
 /** Each attempt forks the server, and fills what is left of its disk. */
 const retryMs: Millis = 5000;
-/** An entry point can take minutes to start the server. */
-const lookDelaysMs: readonly Millis[] = [0, 1, 1, 2, 4, 8, 15, 30, 60, 180].map((it) => it * 1000);
 const outputCharactersMax = 500;
-
-interface Container extends RunningProgram {
-  readonly id: string;
-}
 
 export class RedisServers {
   readonly #engine: Engine;
@@ -57,7 +48,9 @@ export class RedisServers {
     for (const delayMs of readKeepLabel(task) === undefined ? [] : lookDelaysMs) {
       if (delayMs > 0) await pause(this.#clock, delayMs, signal);
       if (signal.aborted) break;
-      const containers = await this.#list(task, signal).catch(() => undefined);
+      const containers = await listDataContainers(this.#engine, task, signal).catch(
+        () => undefined,
+      );
       if (containers?.length === 0) break;
       const paths: string[] = [];
       const codes: (number | undefined)[] = [];
@@ -105,7 +98,7 @@ export class RedisServers {
     const request: RedisRequest = isPod(task.spec) ? "save" : "stop";
     let why: string | undefined;
     try {
-      for (const container of await this.#list(task, signal)) {
+      for (const container of await listDataContainers(this.#engine, task, signal)) {
         const plan = planRedisSave(container, request);
         const result = plan && (await this.#run(container, plan, signal));
         if (result?.code === redisExit.failed) why ??= result.output;
@@ -117,25 +110,18 @@ export class RedisServers {
     this.#failure = why === undefined ? undefined : { why, at: this.#clock.now() };
   }
 
-  /** Returns the running containers that have data mounts. */
-  async #list(task: Task, outer: AbortSignal): Promise<readonly Container[]> {
-    const signal = AbortSignal.any([outer, AbortSignal.timeout(turnMsMax)]);
-    const all = await this.#engine.listContainers([`${taskLabels.taskId}=${task.id}`], signal);
-    const containers: Container[] = [];
-    for (const { Command: command, Id: id, Image: image, Mounts, State } of all) {
-      const dataPaths = (Mounts ?? [])
-        .filter(({ RW, Type }) => RW && Type !== "tmpfs")
-        .map(({ Destination }) => Destination)
-        .filter((target) => !isScratch(task, { target }));
-      if (State !== "running" || dataPaths.length === 0) continue;
-      const top = await orAborted(this.#engine.listProcesses(id), signal).catch(() => undefined);
-      containers.push({ id, image, command, dataPaths, processes: toCommandLines(top) });
-    }
-    return containers;
+  /** Returns the exit code of the question whether the server writes its keys to this directory. */
+  async askPersists(
+    container: DataContainer,
+    directory: string,
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
+    const plan = planRedisSave({ ...container, dataPaths: [directory] }, "persists");
+    return plan && (await this.#run(container, plan, signal)).code;
   }
 
   async #run(
-    { id }: Container,
+    { id }: DataContainer,
     { env, words }: RedisSave,
     outer: AbortSignal,
   ): Promise<{ code: number | undefined; output: string }> {

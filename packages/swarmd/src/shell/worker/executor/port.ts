@@ -328,8 +328,14 @@ export interface Controller {
   /** Resolves with the container paths of the mounts whose data a running server has in memory. Never rejects. */
   findUnsaved?(task: Task, signal: AbortSignal): Promise<readonly string[]>;
   /**
+   * Resolves with the running task's new error if it has a database in no mount, with "" once that is marked as scratch,
+   * or with undefined if its status needs no change. Never rejects.
+   */
+  watchDatabases?(task: Task, signal: AbortSignal): Promise<string | undefined>;
+  /**
    * Precedes `shutdown` and `remove`, and has a protected task's server write the data that it has in memory. Until that has
-   * succeeded, it throws a retryable error, except that a removal gets one attempt. `task` has the current desired state.
+   * succeeded, and while a database is in no mount, it throws a retryable error, except that a removal gets one attempt.
+   * `task` has the current desired state.
    */
   save?(task: Task, signal: AbortSignal, isRemoval?: boolean): Promise<void>;
   /** Stops the task gracefully, and kills it after its grace period. Succeeds if the task does not exist. */

@@ -1,11 +1,10 @@
 // PostgreSQL creates an empty database if an image's ENV gives it another PGDATA. The leader sees only the spec's
-// settings, so the node looks at the files, which needs no memory of the earlier image. Only the node knows an image's
-// volumes too, and so whether any mount has the database.
+// settings, so the node looks at the files, which needs no memory of the earlier image.
 
 import { join } from "node:path";
-import type { Task } from "@swarmkit/proto/types";
+import type { Mount, Task } from "@swarmkit/proto/types";
 import { findStatedDirectory } from "@swarmkit/spec/data-model";
-import { isWithin, listParents } from "@swarmkit/spec/directories";
+import { isWithin } from "@swarmkit/spec/directories";
 import { pathKeyOf } from "@swarmkit/spec/kept-mounts";
 import { wireTexts } from "@swarmkit/spec/text";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
@@ -31,24 +30,27 @@ export async function admitDatabase(
   if (readKeepLabel(task) === undefined || task.jobIteration !== undefined) return;
   // The images for `pg_upgrade` take PGDATAOLD and PGDATANEW.
   const isStated = env.some((it) => /^PGDATA(OLD|NEW)?=/.test(it));
-  if (mounts.length === 0) return;
-  const all = [...(await readEnv()), ...env];
-  const setting = all.findLast((it) => it.startsWith("PGDATA=/"));
+  if (mounts.length === 0 || isStated || findStatedDirectory(task.spec) !== "") return;
+  const setting = (await readEnv()).findLast((it) => it.startsWith("PGDATA=/"));
   if (setting === undefined) return;
   const path = pathKeyOf(setting.slice("PGDATA=".length));
-  const [mount] = mounts
+  const [own] = mounts
     .filter((it) => isWithin(path, pathKeyOf(it.target)))
     .sort((left, right) => pathKeyOf(right.target).length - pathKeyOf(left.target).length);
-  // Other programs can get these variables from a shared file, so only the image's count.
-  const isPostgres =
-    !isStated || all.some((it) => /^PG_(MAJOR|VERSION)=/.test(it) && !env.includes(it));
-  if (mount === undefined) return isPostgres ? checkUnmounted(task, path) : undefined;
-  if (isStated || findStatedDirectory(task.spec) !== "") return;
-  if (mount.readonly || isScratch(task, mount)) return;
+  for (const mount of own === undefined ? mounts : [own])
+    if (!mount.readonly && !isScratch(task, mount)) await checkMount(volumes, mount, path, signal);
+}
+
+async function checkMount(
+  volumes: LocalVolumes,
+  mount: Mount,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
   const files = await locateFiles(volumes, mount, signal);
   if (files === undefined) return;
   const target = pathKeyOf(mount.target);
-  const below = path.slice(target.length);
+  const below = isWithin(path, target) ? path.slice(target.length) : undefined;
   const found = await findOther(volumes.disk, files, mount.volumeOptions?.subpath ?? "", below);
   if (found === undefined) return;
   const old = join(target, found);
@@ -58,36 +60,21 @@ export async function admitDatabase(
   );
 }
 
-/** A service that mounts data means to keep its database, unless it runs another program, or the path is temporary. */
-function checkUnmounted(task: Task, path: string): void {
-  const { args = [], command = [], mounts = [] } = task.spec.container ?? {};
-  const [program = "postgres"] = [...command, ...args];
-  const isServer = /^-|(^|\/)postgres$/.test(program);
-  const isUsed = [path, ""].includes(findStatedDirectory(task.spec));
-  if (!isServer || !isUsed || /^\/(dev\/shm|run|tmp|var\/tmp)(\/|$)/.test(path)) return;
-  if ([path, ...listParents(path)].some((target) => isScratch(task, { target }))) return;
-  if (mounts.every((it) => it.readonly || it.type === "TMPFS" || isScratch(task, it))) return;
-  throw new ExecutorError(
-    "rejected",
-    `${wireTexts.losesDatabase.format(path)}, so the database would end with its task; mount a volume at that path, or mark it as scratch if the database is disposable`,
-  );
-}
-
 /** Returns the nearest directory with a database, relative to the mount, unless there is one at `expected`. */
 async function findOther(
   disk: Disk,
   files: string,
   subpath: string,
-  expected: string,
+  expected: string | undefined,
 ): Promise<string | undefined> {
   const root = join(await disk.realpath(files).catch(() => files), subpath);
   // A container has made the links, so none is followed.
   const isLink = (path: string): Promise<boolean> => succeeds(disk.readlink(join(root, path)));
-  const parts = expected.split("/").filter(Boolean);
+  const parts = expected?.split("/").filter(Boolean) ?? [];
   for (const end of parts.keys())
     if (await isLink(join(...parts.slice(0, end + 1)))) return undefined;
   const hasDatabase = (path: string) => succeeds(disk.stat(join(root, path, versionFile)));
-  if (await hasDatabase(expected)) return undefined;
+  if (expected !== undefined && (await hasDatabase(expected))) return undefined;
   const queue = [{ path: "", level: 0 }];
   for (const { path, level } of queue) {
     if (await isLink(path)) continue;
