@@ -15,7 +15,7 @@ import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { nodeName } from "../text/names.ts";
 import { describeSource, isOnHost, mountsOf, storageOf, targetOf } from "./mounted-data.ts";
-import type { Proposal, ProposedService } from "./proposal.ts";
+import { cachePerProposal, type Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { areApart, comparedServicesMax } from "./volume-rules.ts";
 
@@ -136,14 +136,20 @@ function isSentInPieces(
 }
 
 /** Returns the nodes on whose own disks tasks have written files. */
-function listHaving(mount: Mount, { state }: Proposal): readonly Node[] {
-  const hosts = hostPathOf(mount)
-    ? listEnclosing(mount)
-        .flatMap((path) => listDirectories(state, path))
-        .filter((it) => it.isWritable && isOnOwnDisk(it))
-    : listCopies(state, mount.source).filter((it) => it.state === "current" && !isUnusedCopy(it));
-  return [...new Set(hosts.flatMap((it) => findNodeOf(state, it) ?? []))];
+function listHaving(mount: Mount, proposal: Proposal): readonly Node[] {
+  const nodes = hostPathOf(mount)
+    ? listEnclosing(mount).flatMap((path) => listHavingPath(proposal, path))
+    : listCopies(proposal.state, mount.source)
+        .filter((it) => it.state === "current" && !isUnusedCopy(it))
+        .flatMap((it) => findNodeOf(proposal.state, it) ?? []);
+  return [...new Set(nodes)];
 }
+
+/** A path has a record for each of its users, and each of them asks. */
+const listHavingPath = cachePerProposal(({ state }, path: string): readonly Node[] => {
+  const written = listDirectories(state, path).filter((it) => it.isWritable && isOnOwnDisk(it));
+  return [...new Set(written.flatMap((it) => findNodeOf(state, it) ?? []))];
+});
 
 /** A path may be on a share, or have a copy of the files. */
 function isEmptyOn({ id }: Node, mount: Mount, { facts }: Proposal): boolean {
