@@ -23,6 +23,7 @@ import * as releases from "../../packages/spec/src/releases/index.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/history/stack-history.ts";
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
+import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
 import {
@@ -133,6 +134,7 @@ async function readBackupRecords(
     backupPin: await read(backups.pinRecords),
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),
+    lostHistory: await read(lostHistoryRecords),
     recovery: await read(backups.recoveryRecords),
     restore: await read(backups.restoreRecords),
   };

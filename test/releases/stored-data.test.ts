@@ -30,10 +30,15 @@ import { kinds, readBlobs, readRecords } from "./read-records.ts";
 import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
-const unreleasedKinds: readonly string[] = [resourceKinds.pathSurvey, resourceKinds.unmounted];
+const unreleasedKinds: readonly string[] = [
+  resourceKinds.lostHistory,
+  resourceKinds.pathSurvey,
+  resourceKinds.unmounted,
+];
 
 /** A restore revokes, suspends or closes these records, because they may have changed since the backup. */
 const changedByRestore: readonly string[] = [
+  resourceKinds.lostHistory,
   resourceKinds.backupStatus,
   resourceKinds.backupVerification,
   resourceKinds.joinToken,
@@ -194,7 +199,9 @@ function withUnreportedNodes(report: Report): Report {
     const meta = { createdAt: it.meta.createdAt };
     return [key, { ...it, meta, status: { ...it.status, ...unreported } }];
   });
-  return { ...report, objects: Object.fromEntries(objects) };
+  // The restore also notes the period that it has lost, which registers that record's kind.
+  const added = { [`extension ${resourceKinds.lostHistory}`]: {} };
+  return { ...report, objects: { ...added, ...Object.fromEntries(objects) } };
 }
 
 /** Each test has its own copy, because opening a state directory may change it. */

@@ -28,6 +28,7 @@ import {
 import { noSurvey, surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
+import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import {
   groupRecords,
@@ -249,6 +250,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await createRecord(client, copyLeaseRecords, "test-lease", lease);
   const survey = { ...noSurvey, service: "db", path: "/srv/data", local: ["one"], empty: ["two"] };
   await createRecord(client, surveyRecords, "test", survey);
+  await createRecord(client, lostHistoryRecords, "periods", { periods: ["1000-2000"] });
   const unmounted = {
     name: "former",
     service: "db",

@@ -44,6 +44,7 @@ const writers = [
   "swarmd/core/local-data/departures.ts",
   "swarmd/core/local-data/forgotten-copies.ts",
   "swarmd/core/local-data/left-paths.ts",
+  "swarmd/core/local-data/lost-history.ts",
   "swarmd/core/local-data/path-reports.ts",
   "swarmd/core/local-data/volume-copies.ts",
   "swarmd/core/orchestrator/local-data/copy-tracker.ts",

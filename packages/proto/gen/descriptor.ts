@@ -906,7 +906,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 container string`,
   Departure: `swarmkit.extension.v1.Departure
 1 hostname string
-2 recorded_at double`,
+2 recorded_at double
+3 path string`,
   DeploymentReport: `swarmkit.extension.v1.DeploymentReport
 1 event DeploymentReportEvent
 2 stack string

@@ -1629,6 +1629,8 @@ export interface Departure extends Message {
   readonly hostname: string;
   /** When the leader last changed the directory's record, in Unix milliseconds. */
   readonly recordedAt: number;
+  /** The directory's path on that host. */
+  readonly path: string;
 }
 
 /** Tells the leader how far a deployment is. A deployment without a report for 30 seconds counts as abandoned. */

@@ -155,6 +155,7 @@ export const resourceKinds = {
   slotLease: "swarmkit.ts.slot-lease",
   directory: "swarmkit.ts.directory",
   pathSurvey: "swarmkit.ts.path-survey",
+  lostHistory: "swarmkit.ts.lost-history",
   stackHome: "swarmkit.ts.stack-home",
   nodeGroup: "swarmkit.ts.node-group",
   machine: "swarmkit.ts.machine",

@@ -1,5 +1,5 @@
 // Rebuilds a simulated swarm from its own state, as a recovery from the kit does.
-import { getCodec } from "../../../packages/proto/src/index.ts";
+import { getCodec, type StoreSnapshot } from "../../../packages/proto/src/index.ts";
 import { toCopyKey } from "../../../packages/spec/src/backups/index.ts";
 import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
 import { listPendingData } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
@@ -12,6 +12,7 @@ export async function recover(
   world: ReplicaWorld,
   lostHost = "",
   hasNewIds = false,
+  saved?: StoreSnapshot,
 ): Promise<void> {
   const { swarm } = world;
   const nodes = world.view.find("node", { by: "all" });
@@ -20,7 +21,7 @@ export async function recover(
   const catalog = { complete: [], incomplete: [] };
   const context = { ...swarm.controlContext(), kit, backup, catalog, index: 1, until: swarm.now };
   for (const { name } of world.hosts) await world.do(`power-off ${name}`);
-  swarm.restore(prepareRecovery(swarm.save(), context));
+  swarm.restore(prepareRecovery(saved ?? swarm.save(), context));
   await world.wait(5000);
   for (const node of nodes.filter((it) => it.description?.hostname !== lostHost)) {
     const host = node.description?.hostname;

@@ -395,6 +395,27 @@ test.each([
   expect(await world.ctl("volume ls --old")).toMatch(new RegExp(`/s/data .*${other}`));
 });
 
+test.each([backedUp, "service create --name db"])(
+  "a survivor that its host knows to have been left needs consent: %s",
+  async (create) => {
+    const world = await start(`${create} --volume /s/data:/a box`);
+    if (create === backedUp) await world.ctl("backup run db");
+    const [{ host }] = world.list();
+    const later = world.hosts.find((it) => it.name !== host);
+    const snapshot = world.swarm.save();
+    later.node.write("/s/data", world.read()[0]);
+    await world.ctl(`service move db.1 ${later.name} --no-copy --accept-risk drop:db:/a`);
+    await world.wait(5000);
+    await recover(world, later.name, true, snapshot);
+    await keepFiles(world);
+    await world.wait(120_000);
+    expect(world.taskIds).toEqual([]);
+    await world.ctl(`volume choose /s/data --node ${host} --force`);
+    await world.wait(60_000);
+    expect(world.list().map((it) => it.host)).toEqual([host]);
+  },
+);
+
 test("a canceled restore says which of two surviving directories it uses", async () => {
   const { world, host, later } = await recoverAfterCopy(`${backedUp} --volume /s/data:/a box`);
   await keepFiles(world);

@@ -341,7 +341,8 @@ test.each([
   expect(world.list()).toEqual([]);
   const { stdout } = await world.run({ line: "task why db" });
   expect(stdout).toContain(`${from}, ${to} each have files`);
-  await world.ctl(end.replace("NODE", isLater ? to : from));
+  const isForced = !isLater && end.includes("choose");
+  await world.ctl(end.replace("NODE", isLater ? to : from) + (isForced ? " --force" : ""));
   expect(world.read()).toEqual(isLater ? later : earlier);
   for (const { node } of world.hosts) node.restart();
   await world.crash();
@@ -378,7 +379,7 @@ test("only the replica whose directory has moved waits for a host that is down, 
   await world.wait(35_000);
   await world.do(`power-off ${to}`);
   expect(await restore()).toEqual([]);
-  await world.ctl(`volume choose /s/a --node ${from}`);
+  await world.ctl(`volume choose /s/a --node ${from} --force`);
   await world.wait(60_000);
   expect(world.list().map(({ host }) => host)).toEqual([from]);
 });

@@ -32,6 +32,7 @@ import { placeLaterData } from "./later-data.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
 import { findMovedWriter, listPathPeers } from "./path-peers.ts";
 import {
+  isContested,
   type Place,
   placeAnonymous,
   placeContested,
@@ -269,9 +270,10 @@ export function findDataNode(state: SwarmState, user: VolumeUser): DataNode | un
   const later = placeLaterData(state, user);
   if (later !== undefined) return { ...later, hasData: true };
   const contested = bindings.find(
-    (it) => it.role !== "scratch" && it.directory?.rivalHostnames?.length,
+    (it) => it.role !== "scratch" && it.directory && isContested(state, user, it.directory),
   );
-  if (contested?.directory) return { ...placeContested(state, contested.directory), hasData: true };
+  if (contested?.directory)
+    return { ...placeContested(state, user, contested.directory), hasData: true };
   const all = listDeciding(state, user, bindings);
   const deciding = all.filter(
     ({ doubt, isRequired, nodeId }) =>

@@ -107,6 +107,8 @@ export interface DirectoryRecord extends HostName {
   readonly isDiverged?: boolean;
   /** The hosts that may have later files than the swarm's backup or snapshot knows of, until the slot's data is decided. */
   readonly rivalHostnames?: readonly string[];
+  /** The hosts that are known to have had the slot in a lost history, as `HOSTNAME@END`. Each interrupts the slot only once. */
+  readonly laterHosts?: readonly string[];
 }
 
 /** Begins the identity of a directory on a host's own disk. */
@@ -136,9 +138,18 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     formerHostnames: [],
     unusedOn: [],
     rivalHostnames: [],
+    laterHosts: [],
     isDiverged: false,
   },
 );
+
+/** Returns the rivals to which the slot has moved after the state that the swarm was restored from. */
+export function listLaterRivals(record: DirectoryRecord): readonly string[] {
+  const { hostname, laterHosts = [], rivalHostnames = [] } = record;
+  return rivalHostnames.filter(
+    (rival) => rival !== hostname && laterHosts.some((it) => it.startsWith(`${rival}@`)),
+  );
+}
 
 export function isOnOwnDisk(record: DirectoryRecord | undefined): boolean {
   return record?.identity.startsWith(localIdentityPrefix) === true;

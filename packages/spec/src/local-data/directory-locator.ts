@@ -23,6 +23,7 @@ import {
   hostPathOf,
   isDataPath,
   isOnOwnDisk,
+  listLaterRivals,
   type StackHome,
   toHostName,
 } from "./directories.ts";
@@ -99,11 +100,15 @@ export function listDirectories(state: SwarmState, path?: string): readonly Dire
   return [...records.values()].filter((it) => it.path === (path ?? it.path));
 }
 
-/** Returns one record for each host and path that a task has written to, including the copies that the data has left. */
+/** Returns one record for each host and path that a task has written to, including the copies that the data has left, and rivals. */
 export function listDirectoryCopies(state: SwarmState): readonly DirectoryRecord[] {
   const written = listDirectories(state).filter((it) => it.isWritable);
   const left = written.flatMap((it) =>
-    it.formerHostnames.map((hostname) => ({ ...it, hostname, nodeId: hostname })),
+    [...it.formerHostnames, ...listLaterRivals(it)].map((hostname) => ({
+      ...it,
+      hostname,
+      nodeId: hostname,
+    })),
   );
   return [
     ...new Map([...left, ...written].map((it) => [`${it.hostname}:${it.path}`, it])).values(),

@@ -4,7 +4,7 @@
 import type { Resource, Service } from "@swarmkit/proto/types";
 import { hashId } from "../fnv.ts";
 import { cacheByIdentity, findResources, type SwarmState } from "../swarm-state.ts";
-import type { HostName } from "./directories.ts";
+import { type HostName, listLaterRivals } from "./directories.ts";
 import { listDirectories } from "./directory-locator.ts";
 import { toWrittenMounts } from "./kept-mounts.ts";
 import type { Place } from "./places.ts";
@@ -43,9 +43,23 @@ export function placeLaterData(state: SwarmState, user: VolumeUser): Place | und
     const host = isHeld ? findHostOf(state, name) : undefined;
     if (host === undefined) continue;
     const { hostname, nodeId } = host;
-    return { hostname, nodeId, isRequired: true, doubt: formatDoubt(name, laterDataDoubt) };
+    const doubt = formatDoubt(name, `it is on ${hostname}, and ${laterDataDoubt}`);
+    return { hostname, nodeId, isRequired: true, doubt };
   }
   return undefined;
+}
+
+/** Whether the service has had the host's directory after the restored state, so that the recorded one is no measure for it. */
+export function isLaterDirectory(
+  state: SwarmState,
+  service: string,
+  path: string,
+  { hostname }: HostName,
+): boolean {
+  const isAwaited = listLaterData(state, service).some(({ name }) => name === path);
+  return listDirectories(state, path).some(
+    (it) => listLaterRivals(it).includes(hostname) || (isAwaited && it.hostname === hostname),
+  );
 }
 
 /** Returns undefined once the volume or the path has been removed. */

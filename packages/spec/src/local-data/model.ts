@@ -59,7 +59,7 @@ export {
   nameAnonymousVolume,
 } from "./displaced.ts";
 export { describeMissingCopy, isGlobalData, listGlobalCopies } from "./global-volumes.ts";
-export { listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
+export { isLaterDirectory, listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
 export { listLeftUsers } from "./left-users.ts";
 export {

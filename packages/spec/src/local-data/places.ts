@@ -12,6 +12,7 @@ import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
 import { newestFirst } from "../text/time.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import { usersOf } from "./copy-users.ts";
 import { isSuperseded } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
@@ -20,6 +21,7 @@ import {
   findMissingBind,
   hostPathOf,
   isOnOwnDisk,
+  listLaterRivals,
   replicasPerNodeMax,
   toHostName,
 } from "./directories.ts";
@@ -146,9 +148,29 @@ export function placeDirectory(state: SwarmState, directory: DirectoryRecord): P
   return { nodeId, hostname, isRequired: true, path: directory.path };
 }
 
-export function placeContested(state: SwarmState, directory: DirectoryRecord): Place {
+/** A deployment that takes the stack's home to a rival has chosen that host's directory. */
+export function isContested(
+  state: SwarmState,
+  user: VolumeUser,
+  { hostname, rivalHostnames = [] }: DirectoryRecord,
+): boolean {
+  const rivals = rivalHostnames.filter((it) => it !== hostname);
+  return rivals.length > 0 && !rivals.includes(findStackHome(state, user)?.hostname ?? "");
+}
+
+export function placeContested(
+  state: SwarmState,
+  user: VolumeUser,
+  directory: DirectoryRecord,
+): Place {
   const { hostname, path, rivalHostnames = [] } = directory;
-  const doubt = `${nameSome([hostname, ...rivalHostnames])} ${rivalFilesDoubt}`;
+  const later = listLaterRivals(directory);
+  const home = findStackHome(state, user);
+  const doubt = [
+    later.length > 0 ? wireTexts.laterDirectory.format(nameSome(later)) : "",
+    home ? wireTexts.contestedHome.format(home.hostname, home.directory) : "",
+    `${nameSome([hostname, ...rivalHostnames])} ${rivalFilesDoubt}`,
+  ].join("");
   return { ...placeDirectory(state, directory), doubt: formatDoubt(path, doubt) };
 }
 

@@ -5,6 +5,7 @@ import type * as wire from "@swarmkit/proto/types";
 import { restoreRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
+import { nameSome } from "../parse/name-some.ts";
 import { hasFeature } from "../policies/index.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.ts";
@@ -15,6 +16,7 @@ import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-ch
 import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
 import { toData } from "./data.ts";
 import { directoryRecords, toHostName } from "./directories.ts";
+import { findNodeOf } from "./directory-locator.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
@@ -223,6 +225,12 @@ function chooseDirectory(
     );
   }
   if (rival && "why" in rival) return deny("copy-unusable", name, rival.why, rival.remedy);
+  const later = rival?.laterHostnames ?? [];
+  if (!force && later.length > 0) {
+    const why = `the replica has since moved to ${nameSome(later)}, which has later files`;
+    const remedy = "choose that node; only to continue with the earlier files, add --force";
+    return deny("copy-unusable", name, why, remedy);
+  }
   const moved = relocatePath(state, name, rival?.leftHostnames ?? leftHostnames, node);
   if ("why" in moved) return deny("copy-unusable", name, moved.why, moved.remedy);
   const records = new Map([...moved.directories, ...(rival?.directories ?? directories)]);
@@ -235,7 +243,11 @@ function chooseDirectory(
     const why = `more than ${writesMax} replicas use it`;
     return deny("copy-unusable", name, why, "choose its parts one at a time");
   }
-  const { discardedNodeIds, findings } = moved;
+  const { findings } = moved;
+  const givenUp = later.flatMap(
+    (hostname) => findNodeOf(state, { hostname, nodeId: "" })?.id ?? [],
+  );
+  const discardedNodeIds = [...new Set([...moved.discardedNodeIds, ...givenUp])];
   return { ...accept(...writes.slice(0, writesMax)), discardedNodeIds, findings };
 }
 

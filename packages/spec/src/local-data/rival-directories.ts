@@ -9,6 +9,7 @@ import {
   type DirectoryRecord,
   directoryRecords,
   isWithin,
+  listLaterRivals,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
@@ -32,6 +33,8 @@ export type RivalChoice =
       readonly restores: ReadonlyMap<string, RestoreRecord>;
       /** The hosts from which the directory's other users, and those of its parts, must follow. */
       readonly leftHostnames: readonly string[];
+      /** The hosts whose directories are known to be later than the chosen one. */
+      readonly laterHostnames: readonly string[];
     };
 
 /** Returns undefined unless a recovery or a replica waits for the choice. */
@@ -95,6 +98,8 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
   return {
     // A recovery places each service itself.
     leftHostnames: waiting.length > 0 ? [] : [...left],
+    laterHostnames:
+      isKept && waiting.length === 0 ? [...new Set(contested.flatMap(listLaterRivals))] : [],
     directories: new Map(users.map(([key, it]) => [key, choose(it)])),
     restores: new Map(waiting.map(([key, it]) => [key, resume(it)])),
   };

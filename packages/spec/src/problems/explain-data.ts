@@ -41,6 +41,7 @@ import { writerObstacles } from "../records/one-offs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative, formatSpan } from "../text/time.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import type { Reason } from "./reason.ts";
 import { placeName } from "./task-phase.ts";
 
@@ -128,6 +129,8 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
       why,
       remedy: `bring those nodes back, or upgrade them if they are up; if they do not have the files, run '${choose} --force' to start empty`,
     };
+  const contested = adviseOnRivals(task, volume);
+  if (contested !== undefined) return { why, remedy: contested };
   if (volume.startsWith("/"))
     return {
       why,
@@ -135,6 +138,24 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     };
   const remedy = `if the host with the data is missing from the swarm, join it again; otherwise find the right copy with 'swarmctl volume ls --local', or import a backup, and run '${choose}'; with --force, it starts empty`;
   return { why, remedy };
+}
+
+/** Returns undefined unless one of the directories is known to be later, or the stack's home has to move with the choice. */
+function adviseOnRivals({ status }: Task, path: string): string | undefined {
+  const [later] = wireTexts.laterDirectory.parse(status.err) ?? [];
+  const [home, directory] = wireTexts.contestedHome.parse(status.err) ?? [];
+  if (later === undefined && home === undefined) return undefined;
+  const choose = (node: string): string =>
+    formatShellLine(["swarmctl", "volume", "choose", path, "--node", node]);
+  const node = later === undefined || later.includes(" ") ? "NODE" : later;
+  const take =
+    home === undefined
+      ? choose(node)
+      : formatShellLine(["swarmctl", "stack", "deploy", "--home", `${node}:${directory}`]);
+  const keep = choose(home ?? "NODE");
+  return later === undefined
+    ? `look at that path on those nodes; to keep the files on ${home}, run '${keep}'; to continue with another node's, run '${take}'`
+    : `to continue with the later files, run '${take}' once that node is up; to keep the earlier ones, run '${keep} --force'`;
 }
 
 export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Reason[] {

@@ -295,6 +295,8 @@ export function adviseAfter(task: Task): string {
     ]);
     return `mount its disk or put the files back, or restore a backup; to start without the files, run '${choose} --force'`;
   }
+  if (wireTexts.newerData.parse(words))
+    return "the service is not at fault: the task was stopped so that you can decide which data the replica keeps";
   const setting = suggestSetting(task);
   if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];

@@ -31,6 +31,11 @@ export const wireTexts = {
   movesDatabase: define("the image's PGDATA {} has no database") as WireText,
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
+  newerData: define("^the replica has newer data in {}") as WireText,
+  laterDirectory: define(
+    "the replica has moved to {} since the swarm's state was saved, ",
+  ) as WireText,
+  contestedHome: define("the stack's home is on {} in {}, and ") as WireText,
   keysUnsaved: define("keeps running, because Redis cannot save its keys: {}") as WireText,
   /** A status message. The leader rejects such a task whether or not its node has started it already. */
   onOtherCopy: define("^task rejected by volume enforcer") as WireText,

@@ -3,7 +3,7 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { findOutdatedHosts } from "@swarmkit/spec/data-model";
+import { findOutdatedHosts, isLaterDirectory } from "@swarmkit/spec/data-model";
 import {
   findHost,
   fitsOnOneNode,
@@ -234,6 +234,7 @@ async function checkMove(
   }
   // The other checks follow even then, so that the user learns of every obstacle while the stack still runs.
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return mustStop;
+  if (found?.hasFiles && isLaterDirectory(facts.state, mount.owner.name, to, home)) return true;
   const isLocal = data.some((it) => it.name === from && it.isOnOwnDisk);
   const isOnShare = !isLocal && from === to && found?.hasFiles && found.isLocal === false;
   const isCompared = isProtectedData(mount, facts) && !isOnShare && !isUnused;

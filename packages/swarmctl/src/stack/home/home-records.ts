@@ -1,4 +1,5 @@
 // Loads and writes the records that a deployment with a home depends on. Docker's managers have none.
+
 import { isDeepStrictEqual } from "node:util";
 import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
 import {
@@ -8,6 +9,7 @@ import {
   withConfirmedCopies,
 } from "@swarmkit/spec/directories";
 import { slotRecords } from "@swarmkit/spec/local-data";
+import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
@@ -30,6 +32,7 @@ export async function loadStackState(
   const lists = await Promise.all([
     listRecords(client, directoryRecords, { fields: { stack } }),
     listRecords(client, slotRecords, { keyPrefix: `${stack}_` }),
+    listRecords(client, unmountedRecords, { fields: { stack } }),
   ]).catch(ignoring("UNIMPLEMENTED"));
   const resource = lists?.flat().map((it) => it.resource) ?? [];
   return toSwarmState({ node: nodes, service: services, task: tasks, resource });

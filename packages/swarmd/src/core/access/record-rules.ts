@@ -112,6 +112,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   unmounted: forViewers,
   slotLease: forViewers,
   pathSurvey: forViewers,
+  lostHistory: forViewers,
   directory: {
     viewer: shown,
     deployer: shownIf((scope, _, resource) =>

@@ -22,6 +22,7 @@ import {
   directoryRecords,
   isOnShare,
   isWithin,
+  listLaterRivals,
 } from "@swarmkit/spec/directories";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import type { IdSource } from "../lib/ids.ts";
@@ -121,8 +122,10 @@ export function recordRivals(
     return answer === undefined ? isKept(node) : classify(answer) === "local";
   });
   const own = listOwn(tx, service.spec.annotations.name, name);
-  for (const [key] of own.filter(([, it]) => rivals.length > 0 || it.rivalHostnames?.length))
-    changeRecord(tx, directoryRecords, key, { rivalHostnames: rivals.map(hostOf) });
+  for (const [key, it] of own.filter(([, it]) => rivals.length > 0 || it.rivalHostnames?.length)) {
+    const rivalHostnames = [...new Set([...rivals.map(hostOf), ...listAbsentRivals(tx, it)])];
+    changeRecord(tx, directoryRecords, key, { rivalHostnames });
+  }
   const hosts = new Set(own.map(([, it]) => it.hostname));
   const kept = tx
     .find("node", { by: "all" })
@@ -133,10 +136,19 @@ export function recordRivals(
   return `${name} has files on ${nameSome(kept.sort())}, and may have moved since the swarm's backup; compare them, and run '${choose}'`;
 }
 
-/** Once the service may start, the directories that it has not got are old copies. */
+/** Returns the hosts that are known to have a later directory, but cannot be asked for it. */
+function listAbsentRivals(view: ReadView, record: DirectoryRecord): readonly string[] {
+  const present = view.find("node", { by: "all" }).filter(canAnswer).map(hostOf);
+  return listLaterRivals(record).filter((it) => !present.includes(it));
+}
+
+/** Once the service may start, the directories that it has not got are old copies. Keeping a survivor gives up no absent host's. */
 export function giveUpRivals(tx: WriteTransaction, service: string): void {
+  const { survivors = [] } = findRecord(tx, restoreRecords, service) ?? {};
+  const isOpen = (it: DirectoryRecord): boolean =>
+    survivors.includes(toCopyKey(it.path, it.nodeId)) && listAbsentRivals(tx, it).length > 0;
   for (const [key, it] of listRecords(tx, directoryRecords))
-    if (it.service === service && it.rivalHostnames?.length)
+    if (it.service === service && it.rivalHostnames?.length && !isOpen(it))
       putRecord(tx, directoryRecords, key, withoutRivals(tx, it));
 }
 

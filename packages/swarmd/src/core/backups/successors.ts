@@ -3,9 +3,11 @@ import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import type { FormerNode } from "@swarmkit/spec/backups";
 import {
+  type DirectoryRecord,
   directoryRecords,
   type HostName,
   homeRecords,
+  isOnOwnDisk,
   toHostName,
 } from "@swarmkit/spec/directories";
 import { labelPrefix } from "@swarmkit/spec/labels";
@@ -58,8 +60,8 @@ export function succeedNodes(store: Batch, formers: readonly FormerNode[]): read
     });
   }
   for (const [former, node] of successors) {
-    passOn(store, homeRecords, former, node);
-    passOn(store, directoryRecords, former, node);
+    passOn(store, homeRecords, former, () => toHostName(node));
+    passOn(store, directoryRecords, former, (it) => toSuccessor(it, toHostName(node)));
   }
   succeedSlots(store, formers);
   const rewrite = (task: TaskSpec): TaskSpec => rewriteConstraints(task, successors);
@@ -80,12 +82,25 @@ export function succeedNodes(store: Batch, formers: readonly FormerNode[]): read
   return notes;
 }
 
-function passOn(store: Batch, kind: RecordKind<HostName>, former: FormerNode, node: Node): void {
-  for (const [key, { hostname, nodeId }] of listRecords(store, kind)) {
-    const hasRejoined = hostname === former.hostname && store.get("node", nodeId) === undefined;
-    if (nodeId === former.id || hasRejoined)
-      store.update((tx) => changeRecord(tx, kind, key, toHostName(node)));
+function passOn<T extends HostName>(
+  store: Batch,
+  kind: RecordKind<T>,
+  former: FormerNode,
+  change: (record: T) => Partial<T>,
+): void {
+  for (const [key, it] of listRecords(store, kind)) {
+    const hasRejoined =
+      it.hostname === former.hostname && store.get("node", it.nodeId) === undefined;
+    if (it.nodeId === former.id || hasRejoined)
+      store.update((tx) => changeRecord(tx, kind, key, change(it)));
   }
+}
+
+/** The lost host is asked for its files if it returns, because they are later than any backup. */
+function toSuccessor(record: DirectoryRecord, host: HostName): Partial<DirectoryRecord> {
+  const { hostname, isWritable, unusedOn = [] } = record;
+  const isLeft = isWritable && isOnOwnDisk(record) && hostname !== host.hostname;
+  return isLeft ? { ...host, unusedOn: [...new Set([...unusedOn, hostname])] } : host;
 }
 
 /** A host with the same name comes first. The others are paired in order, and take several places if there are too few. */

@@ -36,15 +36,11 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordAdoptedVolumes } from "./adopted-volumes.ts";
 import { recordImageVolumes } from "./anonymous-volumes.ts";
-import { listDeparted, recordDepartures } from "./departures.ts";
-import {
-  lastMountsMax,
-  noteForgottenCopy,
-  recordLaterData,
-  recordLaterHost,
-} from "./forgotten-copies.ts";
+import { listDeparted } from "./departures.ts";
+import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
 import { listLeftPaths, recordBriefWriters, recordLeftPaths } from "./left-paths.ts";
+import { recordLaterHosts } from "./lost-history.ts";
 import { canReplace, hasReached } from "./markers.ts";
 import { recordReportedPaths } from "./path-reports.ts";
 import { putCopy, removeCopy } from "./volume-copies.ts";
@@ -93,8 +89,7 @@ export function reportCopies(
   if (lastMounts.length > lastMountsMax || !lastMounts.every(areValidMounts))
     return refuse("invalid-argument", "the report has too many tasks, or an invalid mount");
   if (
-    // The other steps may change the records whose age this one compares.
-    recordDepartures(transaction, node, lastMounts, changedCopiesMax / 3) ||
+    recordLaterHosts(transaction, { nodeId, hostname }, lastMounts, changedCopiesMax / 3) ||
     recordImageVolumes(transaction, nodeId, imageVolumes, changedCopiesMax) ||
     recordBriefWriters(transaction, nodeId, request) ||
     recordReportedPaths(transaction, nodeId, request, changedCopiesMax) ||
@@ -125,7 +120,6 @@ export function reportCopies(
   const countMax = (changedCopiesMax - changedCount) / 3;
   if (
     recordLaterData(transaction, nodeId, lastMounts, countMax) ||
-    recordLaterHost(transaction, node, lastMounts, countMax) ||
     recordAdoptedVolumes(transaction, nodeId, lastMounts, countMax)
   )
     return succeed({ ...incomplete, changes });
@@ -135,7 +129,7 @@ export function reportCopies(
     ...listKeptVolumes(transaction, reported),
     stacks: findStacks(transaction, stacks, hostname),
     leftPaths: listLeftPaths(transaction, node),
-    departed: listDeparted(transaction, node, lastMounts),
+    departed: listDeparted(transaction, { nodeId, hostname }, lastMounts),
   });
 }
 
@@ -182,8 +176,8 @@ function isValid(copy: CopyRecord): boolean {
 }
 
 function areValidMounts({ adoptedBy, departures, service, targets }: LastMounts): boolean {
-  const hostnames = Object.values(departures).map(({ hostname }) => hostname);
-  return [[adoptedBy, service], hostnames, ...Object.entries(targets)].every((it) =>
+  const places = Object.values(departures).flatMap(({ hostname, path }) => [hostname, path]);
+  return [[adoptedBy, service], places, ...Object.entries(targets)].every((it) =>
     it.every((text) => text.length <= copyCharactersMax),
   );
 }

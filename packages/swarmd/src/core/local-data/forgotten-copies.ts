@@ -1,7 +1,7 @@
 // A restored or recovered swarm learns from its nodes of data that its services do not mount. A replica waits if its last
 // task has had that data. Any other volume becomes an old copy.
 
-import type { LastMounts, Node, Service, Task } from "@swarmkit/proto/types";
+import type { LastMounts, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   findCopy,
@@ -9,10 +9,9 @@ import {
   listMountings,
   protectsData,
   toData,
-  toKey as toDirectoryKey,
   toSpecKey,
 } from "@swarmkit/spec/data-model";
-import { directoryRecords, isOnOwnDisk, toHostName } from "@swarmkit/spec/directories";
+import { directoryRecords } from "@swarmkit/spec/directories";
 import { listVersions } from "@swarmkit/spec/in-force";
 import {
   pathKeyOf,
@@ -27,10 +26,10 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import { readRevisionSpec, revisionRecords } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findResources, keyOf } from "@swarmkit/spec/swarm-state";
-import { toMs } from "@swarmkit/spec/text";
+import { toMs, wireTexts } from "@swarmkit/spec/text";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { recordDirectories } from "../records/directories.ts";
-import { changeRecord, findRecord, findResource, putRecord } from "../records/records.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** The number of slots that a node remembers. */
@@ -102,63 +101,8 @@ export function awaitNodeReports(tx: WriteTransaction): void {
       tx.update("node", { ...node, status: { ...node.status, ...unreported } });
 }
 
-/** Makes replicas wait for a choice if they have had their directory on this node after the snapshot. Returns whether there were any. */
-export function recordLaterHost(
-  tx: WriteTransaction,
-  node: Node,
-  lastMounts: readonly LastMounts[],
-  countMax: number,
-): boolean {
-  const later = lastMounts.flatMap((last) => {
-    const { slot, targets, taskId } = last;
-    const [service] = tx.find("service", { by: "name", name: last.service });
-    if (!service || slot === 0 || tx.get("task", taskId) !== undefined) return [];
-    if (!protectsData(tx, service.spec) || !mayHaveRun(tx, last, service, node.id)) return [];
-    return Object.entries(targets)
-      .map(([name, target]) => ({ service, slot, name, target }))
-      .filter((it) => isLaterHost(tx, it, last.createdAt, node) && hasMount(service, tx, it));
-  });
-  for (const data of later.slice(0, countMax))
-    addRival(tx, data, toHostName(node).hostname, node.id);
-  return later.length > 0;
-}
-
-/** `hostname` may have the slot's later directory, according to the report of `nodeId`. */
-export function addRival(
-  tx: WriteTransaction,
-  data: Forgotten,
-  hostname: string,
-  nodeId: string,
-): void {
-  const key = toDirectoryKey(tx, slotOfService(data.service, data.slot), data.name);
-  const known = findRecord(tx, directoryRecords, key)?.rivalHostnames ?? [];
-  changeRecord(tx, directoryRecords, key, { rivalHostnames: [...known, hostname] });
-  rejectStale(tx, data, nodeId);
-}
-
-/** `createdAt` is that of a task which the swarm does not know. The record may have changed since the restore. */
-function isLaterHost(view: ReadView, data: Forgotten, createdAt: Millis, node: Node): boolean {
-  const key = toDirectoryKey(view, slotOfService(data.service, data.slot), data.name);
-  const resource = findResource(view, directoryRecords, key);
-  if (resource === undefined) return false;
-  const record = directoryRecords.read(resource);
-  const { formerHostnames, nodeId, rivalHostnames = [], unusedOn = [] } = record;
-  const { hostname } = toHostName(node);
-  if (nodeId === node.id || [record.hostname, ...rivalHostnames].includes(hostname)) return false;
-  if (!isOnOwnDisk(record) && record.localOn !== record.hostname) return false;
-  if (createdAt > toMs(resource.meta.updatedAt)) return true;
-  // A slot's oldest tasks are deleted first, apart from those of a removed node.
-  return (
-    isOnOwnDisk(record) &&
-    ![...formerHostnames, ...unusedOn].includes(hostname) &&
-    listSlotTasks(view, data, node.id).some(
-      (it) => it.nodeId === nodeId && toMs(it.meta.createdAt) < createdAt,
-    )
-  );
-}
-
-function rejectStale(tx: WriteTransaction, data: Forgotten, nodeId: string): void {
-  const err = `the replica has newer data in ${data.name}`;
+export function rejectStale(tx: WriteTransaction, data: Forgotten, nodeId: string): void {
+  const err = wireTexts.newerData.format(data.name);
   for (const task of listStale(tx, data, nodeId))
     tx.update("task", { ...task, status: { ...task.status, state: "REJECTED", err } });
 }
@@ -275,11 +219,7 @@ function isUnmounted(view: ReadView, data: Forgotten): boolean {
   return !listVersions(view, service).some((version) => hasMount(version, view, data));
 }
 
-export function hasMount(
-  version: Service,
-  view: ReadView,
-  { name, slot, subpath }: Forgotten,
-): boolean {
+function hasMount(version: Service, view: ReadView, { name, slot, subpath }: Forgotten): boolean {
   const hasSubpath = (source: string): boolean =>
     (version.spec.task.container?.mounts ?? []).some(
       (it) => it.source === source && (it.volumeOptions?.subpath ?? "") === subpath,
@@ -293,7 +233,7 @@ function toKey({ name, service }: Forgotten): string {
   return unmountedKey(name, service.spec.annotations.name);
 }
 
-function putUnmounted(tx: WriteTransaction, data: Forgotten, staleSpec: string): void {
+export function putUnmounted(tx: WriteTransaction, data: Forgotten, staleSpec: string): void {
   const { name, service, slot, target } = data;
   putRecord(tx, unmountedRecords, toKey(data), {
     name,

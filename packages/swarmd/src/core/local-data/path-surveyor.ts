@@ -1,4 +1,5 @@
 // Asks the nodes who has files at the open paths of the tasks that wait for a node. Reads tasks and nodes, and writes surveys.
+// Also has the hosts that a directory has left report at once, because the answer tells them where it has gone.
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
@@ -21,12 +22,14 @@ import {
 } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
+import { listLeftNodes, readMovedDirectory } from "./departures.ts";
 
 /** A task that waits continues this soon after the user has copied or removed files. */
 const repeatMs: Millis = 10_000;
 
 export interface SurveyJob {
-  readonly survey: PathSurvey;
+  /** Undefined if the nodes only have to report. */
+  readonly survey?: PathSurvey;
   readonly nodes: readonly Node[];
 }
 
@@ -43,6 +46,7 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     if (event.table === "task")
       return this.#taskIds.has(event.object.id) || awaitsNode(event.object);
     if (event.table === "service" && event.kind === "remove") return true;
+    if (readMovedDirectory(event) !== undefined) return true;
     return (
       this.#taskIds.size > 0 && ["cluster", "node", "resource", "service"].includes(event.table)
     );
@@ -62,7 +66,9 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
       if (event.table === "task" && awaitsNode(event.object)) this.#taskIds.add(event.object.id);
     if (events.some(({ kind, table }) => table === "service" && kind === "remove"))
       removeUnused(world.store);
-    return this.tick(world);
+    const moved = events.flatMap((it) => readMovedDirectory(it) ?? []);
+    const nodes = listLeftNodes(world.store, moved).filter(canAnswer);
+    return [...this.tick(world), ...(nodes.length > 0 ? [{ nodes }] : [])];
   }
 
   tick({ now, store }: JobWorld): readonly SurveyJob[] {
@@ -82,6 +88,7 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
   }
 
   finished({ survey }: SurveyJob, answers: SurveyAnswers, world: JobWorld): readonly SurveyJob[] {
+    if (survey === undefined) return [];
     const { now, store } = world;
     const key = toSurveyKey(survey);
     const old = findRecord(store, surveyRecords, key) ?? survey;

@@ -12,6 +12,7 @@ import {
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import { awaitNodeReports } from "../local-data/forgotten-copies.ts";
+import { noteLostHistory } from "../local-data/lost-history.ts";
 import { forgetCopies } from "../local-data/volume-copies.ts";
 import { distrustMachines, pauseGroups } from "../node-groups/transitions.ts";
 import { announceRestore } from "../notify/restore.ts";
@@ -52,6 +53,7 @@ const announces = afterBackup((tx, { ids, now }) => announceRestore(tx, ids, Mat
 
 /** Steps run in this order. One that several kinds share runs once. */
 const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
+  lostHistory: always((tx, { now }) => noteLostHistory(tx, now)),
   deployment: kept,
   ownership: kept,
   container: kept,

@@ -16,6 +16,8 @@ import { type CallNode, NodeVolumes } from "./node-volumes.ts";
 
 /** A silent node is asked again while the task waits. */
 const surveyMsMax: Millis = 5000;
+/** A node reports before it inspects a volume, even one that does not exist. */
+const reportVolume = "swarmkit.report";
 
 interface SurveyOptions {
   readonly store: JobStore;
@@ -27,8 +29,10 @@ export function createSurveyRunner(options: SurveyOptions): JobRunner<SurveyJob,
   return new JobRunner(
     options,
     () => new PathSurveyor(),
-    ({ nodes, survey }, signal) =>
-      inspectOnNodes(options, { name: survey.path, nodes, answerMsMax: surveyMsMax }, signal),
+    ({ nodes, survey }, signal) => {
+      const name = survey?.path ?? reportVolume;
+      return inspectOnNodes(options, { name, nodes, answerMsMax: surveyMsMax }, signal);
+    },
   );
 }
 

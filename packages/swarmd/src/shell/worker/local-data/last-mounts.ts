@@ -51,7 +51,11 @@ export class LastMountsFile {
     const service = serviceAnnotations.name;
     const mounts = { service, serviceId, slot, taskId, createdAt, ...listMounts(task) };
     await this.#lock
-      .run(() => this.#store({ ...mounts, departures: {} }))
+      .run(async () => {
+        // Only the managers end a departure, because restored ones may start the task before they have heard of it.
+        const { departures = {} } = (await this.#load())[slotKey(service, slot)] ?? {};
+        await this.#store({ ...mounts, departures });
+      })
       .catch((error: unknown) =>
         this.#log.warn("cannot note a task's mounts", { taskId, error: messageOf(error) }),
       );
