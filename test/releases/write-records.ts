@@ -250,7 +250,10 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await createRecord(client, copyLeaseRecords, "test-lease", lease);
   const survey = { ...noSurvey, service: "db", path: "/srv/data", local: ["one"], empty: ["two"] };
   await createRecord(client, surveyRecords, "test", survey);
-  await createRecord(client, lostHistoryRecords, "periods", { periods: ["1000-2000"] });
+  await createRecord(client, lostHistoryRecords, "periods", {
+    periods: ["1000-2000"],
+    knownHosts: ["db.1 h1@2000"],
+  });
   const unmounted = {
     name: "former",
     service: "db",

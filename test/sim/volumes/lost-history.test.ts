@@ -153,3 +153,56 @@ test("a lost host that returns after a recovery has its directory reported", asy
   expect(await world.tell("status")).toContain("swarmctl volume revert /s/a --node h1");
   expect(await world.tell("volume ls --old")).toMatch(/\/s\/a +h1/);
 });
+
+/** The replica restarts on h1 after the snapshot, and h1 is down from then on. */
+async function restartAfterSnapshot(start: (world: World) => Promise<unknown>) {
+  const world = new World();
+  await world.ctl("cluster update --defaults safe");
+  await start(world);
+  const [earlier] = world.write("earlier");
+  await world.wait(40_000);
+  const snapshot = world.swarm.save();
+  await world.crash();
+  await world.do("power-off h1");
+  return { earlier, snapshot, world };
+}
+
+test.each(["/srv/shop", "/opt/shop"])(
+  "a host that a replica has left for h2:%s after a restore does not stop it",
+  async (directory) => {
+    const { earlier, snapshot, world } = await restartAfterSnapshot((it) =>
+      it.deployAt("h1:/srv/shop"),
+    );
+    world.restore(snapshot);
+    await world.wait(180_000);
+    await world.ctl("stack rm shop");
+    world.copy("h2", `${directory}/data`, earlier);
+    await world.deployAt(`h2:${directory}`, " --lenient --accept-risk drop:shop_db:/a");
+    const { taskIds } = world;
+    expect(taskIds).toHaveLength(1);
+    await world.do("power-on h1");
+    await world.wait(60_000);
+    expect(world.taskIds).toEqual(taskIds);
+    expect(await world.tell("volume ls --old")).toMatch(/\/srv\/shop\/data +h1/);
+  },
+);
+
+test("the earlier host is not taken for a later one when it returns after the choice", async () => {
+  const { earlier, snapshot, world } = await restartAfterSnapshot((it) => {
+    it.copy("h1", "/s/a", { file: "first" });
+    return it.ctl("service create --name db --volume /s/a:/a box");
+  });
+  await world.wait(60_000);
+  world.copy("h2", "/s/a", earlier);
+  await world.ctl("service move db.1 h2 --no-copy --accept-risk drop:db:/a");
+  const later = world.write("later");
+  await world.wait(5000);
+  world.restore(snapshot);
+  await world.wait(180_000);
+  await world.ctl("volume choose /s/a --node h2");
+  await world.wait(30_000);
+  expect(world.read()).toEqual(later);
+  await world.do("power-on h1");
+  await world.wait(60_000);
+  expect(world.read()).toEqual(later);
+});

@@ -2,38 +2,49 @@
 // swarm, however the records, the nodes' IDs and the services' IDs have changed since.
 
 import type { LastMounts } from "@swarmkit/proto/types";
-import { findNodeOf, toKey, toSpecKey } from "@swarmkit/spec/data-model";
+import {
+  findNodeOf,
+  listMountings,
+  protectsData,
+  toKey,
+  toSpecKey,
+} from "@swarmkit/spec/data-model";
 import {
   directoryRecords,
   type HostName,
   isOnOwnDisk,
+  isOnShare,
   unknownDirectory,
 } from "@swarmkit/spec/directories";
 import { resourceKinds } from "@swarmkit/spec/labels";
-import { slotOfService } from "@swarmkit/spec/local-data";
+import { slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
 import { findResources } from "@swarmkit/spec/swarm-state";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
-import type { WriteTransaction } from "../store/types.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isSameHost, listOfSlot, type SlotDirectory } from "./departures.ts";
 import { putUnmounted, rejectStale } from "./forgotten-copies.ts";
 
 /** A host may return only after further restores. */
 const periodsMax = 8;
 const laterHostsMax = 32;
+/** They must fit into one transaction. */
+const knownHostsMax = 2000;
 const key = "periods";
 
 interface LostHistory {
   /** Each is `START-END`, in Unix milliseconds. */
   readonly periods: readonly string[];
+  /** Where the restored states have had the slots' directories, as `SLOT HOSTNAME@END`. A slot leaves such a host knowingly. */
+  readonly knownHosts: readonly string[];
 }
 
 export const lostHistoryRecords: RecordKind<LostHistory> = defineRecordKind<LostHistory>(
   resourceKinds.lostHistory,
   "The periods whose changes a restore has lost",
-  { periods: [] },
+  { periods: [], knownHosts: [] },
 );
 
 /** Precedes a restore's changes to the directory records. */
@@ -47,9 +58,24 @@ export function noteLostHistory(tx: WriteTransaction, now: Millis): void {
     // A recovery has already replaced the tasks.
     ...tasks.filter((createdAt) => createdAt < end),
   ].reduce((left, right) => Math.max(left, right));
-  const { periods = [] } = findRecord(tx, lostHistoryRecords, key) ?? {};
-  const added = `${Math.ceil(start)}-${end}`;
-  putRecord(tx, lostHistoryRecords, key, { periods: [...periods, added].slice(-periodsMax) });
+  const { knownHosts = [], periods = [] } = findRecord(tx, lostHistoryRecords, key) ?? {};
+  const hosts = new Set(listSlotHosts(tx).map((it) => `${it}@${end}`));
+  putRecord(tx, lostHistoryRecords, key, {
+    periods: [...periods, `${Math.ceil(start)}-${end}`].slice(-periodsMax),
+    knownHosts: [...knownHosts, ...hosts].slice(-knownHostsMax),
+  });
+}
+
+function listSlotHosts(view: ReadView): readonly string[] {
+  return view
+    .find("service", { by: "all" })
+    .filter(({ spec }) => spec.replicated !== undefined && protectsData(view, spec))
+    .flatMap((service) => listMountings(view, service, [1]))
+    .flatMap(({ name, service, user }) => {
+      const record = findRecord(view, directoryRecords, toKey(view, user, name));
+      const slot = slotKey(service.spec.annotations.name, user.slot);
+      return record?.isWritable && !isOnShare(record) ? `${slot} ${record.hostname}` : [];
+    });
 }
 
 /** Where a slot has had a directory, and when. */
@@ -65,7 +91,7 @@ export function recordLaterHosts(
   lastMounts: readonly LastMounts[],
   countMax: number,
 ): boolean {
-  const { periods = [] } = findRecord(tx, lostHistoryRecords, key) ?? {};
+  const { knownHosts = [], periods = [] } = findRecord(tx, lostHistoryRecords, key) ?? {};
   if (periods.length === 0) return false;
   const bounds = periods.map((it) => it.split("-").map(Number));
   const later = lastMounts.flatMap((last) =>
@@ -76,7 +102,10 @@ export function recordLaterHosts(
         if (record.unusedOn?.includes(it.hostname)) return [];
         const [, end] = bounds.find(([from = 0, to = 0]) => from < it.at && it.at <= to) ?? [];
         const mark = `${it.hostname}@${end}`;
-        const isNew = end !== undefined && !record.laterHosts?.includes(mark);
+        const isNew =
+          end !== undefined &&
+          !record.laterHosts?.includes(mark) &&
+          !knownHosts.includes(`${slotKey(last.service, last.slot)} ${mark}`);
         // A directory without files may be on a share, unless the managers have called it a departure.
         const isLocal = it.nodeId === "" || isOnOwnDisk(record) || record.localOn !== "";
         return isNew && isLocal && !isSameHost(record, it) ? { directory, it, mark } : [];
