@@ -114,3 +114,18 @@ test.each([{}, { mode: "global" }])(
     ]);
   },
 );
+
+test.each(["--mount-role /opt/pg=scratch next", "next pg_basebackup"])(
+  "a service that ends with '%s' may keep a database's copy in a mount",
+  async (words) => {
+    const world = new AnonymousWorld();
+    for (const { node } of world.hosts) node.imageEnv.set("next", ["PGDATA=/opt/pg"]);
+    await world.ctl(
+      "cluster update --defaults safe",
+      `service create --name copier --volume backups:/a ${words}`,
+    );
+    const files = world.write("monday/PG_VERSION");
+    await world.crash();
+    expect(world.read()).toEqual(files);
+  },
+);

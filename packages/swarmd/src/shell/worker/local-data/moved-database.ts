@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { findStatedDirectory } from "@swarmkit/spec/data-model";
-import { isWithin } from "@swarmkit/spec/directories";
+import { isWithin, listParents } from "@swarmkit/spec/directories";
 import { pathKeyOf } from "@swarmkit/spec/kept-mounts";
 import { wireTexts } from "@swarmkit/spec/text";
 import { isScratch, readKeepLabel } from "../../../core/container/keep-volumes.ts";
@@ -37,8 +37,17 @@ export async function admitDatabase(
   const [own] = mounts
     .filter((it) => isWithin(path, pathKeyOf(it.target)))
     .sort((left, right) => pathKeyOf(right.target).length - pathKeyOf(left.target).length);
+  if (own === undefined && !needsDatabase(task, path)) return;
   for (const mount of own === undefined ? mounts : [own])
     if (!mount.readonly && !isScratch(task, mount)) await checkMount(volumes, mount, path, signal);
+}
+
+/** A backup tool, or a server with a disposable database, can have copies of databases in its mounts. */
+function needsDatabase(task: Task, path: string): boolean {
+  const { args = [], command = [] } = task.spec.container ?? {};
+  const [program = "postgres"] = [...command, ...args];
+  const isMarked = [path, ...listParents(path)].some((target) => isScratch(task, { target }));
+  return /^-|(^|\/)postgres$/.test(program) && !isMarked;
 }
 
 async function checkMount(
