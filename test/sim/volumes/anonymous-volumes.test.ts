@@ -144,6 +144,41 @@ test("a sidecar, and each task of a global service, keep their own files", async
   expect([world.read(), world.read("@side:/a")]).toEqual(files);
 });
 
+/** The scheduler prefers the other nodes to the one with the files. */
+async function writeScratch(db: object) {
+  const world = new AnonymousWorld();
+  await world.ctl(safe);
+  await world.deploy({ db: { ...db, deploy: { labels: { "swarmkit.ts.mounts": "/a=scratch" } } } });
+  const files = world.write("row");
+  const constraint = `node.hostname==${world.list()[0]?.host}`;
+  await world.ctl(`service create --name load --replicas 3 --constraint ${constraint} box`);
+  return { files, world };
+}
+
+test.each(["data:/c", "./data:/c"])(
+  "a replica that %s binds to its node keeps an image's volume that an update unmarks",
+  async (volume) => {
+    const db = { ...fromImage, volumes: [volume] };
+    const { files, world } = await writeScratch(db);
+    for (const { node, source, task } of world.list("/c"))
+      if (task.serviceAnnotations.name === "shop_db") node.write(source, { other: "1" });
+    await world.wait(5000);
+    await world.deploy({ db: { ...db, user: "al" } });
+    await world.ctl("service rm load");
+    expect(world.read()).toEqual(files);
+  },
+);
+
+test.each(kinds)("a free replica of $image loses its scratch mark separately", async (db) => {
+  const { files, world } = await writeScratch(db);
+  const { stderr } = await world.attempt({ db: { ...db, user: "al" } });
+  expect(stderr).toContain("remove the scratch mark in a separate change");
+  await world.deploy({ db });
+  await world.deploy({ db: { ...db, user: "al" } });
+  await world.ctl("service rm load");
+  expect(world.read()).toEqual(files);
+});
+
 test.each(kinds)("scratch space of $image is not kept", async (kind) => {
   const world = new AnonymousWorld();
   await world.ctl(safe);

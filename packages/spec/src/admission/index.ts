@@ -10,7 +10,7 @@ export {
   withIntent,
 } from "./extension-fields.ts";
 export { findHandovers } from "./handovers.ts";
-export { adviseProtection } from "./lost-anonymous.ts";
+export { adviseProtection, unmarkAdvice } from "./lost-anonymous.ts";
 export { findOwnFileRisks, listOwnData } from "./own-files.ts";
 export {
   type AdmissionFacts,

@@ -29,6 +29,8 @@ import type { DataChange } from "./risks.ts";
 import { describeAnonymousLoss, replacesTasks } from "./task-rules.ts";
 import { selectCaused } from "./volume-rules.ts";
 
+export const unmarkAdvice = "first remove the scratch mark in a separate change";
+
 /** A task has its own anonymous volumes if its service does not keep them, or its node cannot. */
 export function findDiscardedVolumes(
   change: ProposedService,
@@ -48,8 +50,9 @@ export function findDiscardedVolumes(
     const scratch = `if the files do not matter, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=scratch`;
     // Only a refusal or a dry run leaves time to save the files.
     const hasTime = isWanted || facts.tasks || protectsData(state, after);
+    const first = roleOf(before.spec, mount) === "scratch" ? unmarkAdvice : "upgrade its node";
     const keep = protectsData(state, before.spec)
-      ? `upgrade its node or, ${scratch}`
+      ? `${first} or, ${scratch}`
       : `to keep ${hasTime ? "it, first" : "future data,"} ${adviseProtection(after)}`;
     const remedy = canKeep(after, mount) ? keep : `such a volume cannot be kept; ${scratch}`;
     return {

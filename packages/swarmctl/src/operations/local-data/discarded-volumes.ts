@@ -1,8 +1,8 @@
 // Finds the files that an update discards because their anonymous volume belongs to a task, and not to its replica.
 
 import type { Finding, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { adviseProtection, nameRisk } from "@swarmkit/spec/admission";
-import { meantBy, protectsData, roleOf } from "@swarmkit/spec/data-model";
+import { adviseProtection, nameRisk, unmarkAdvice } from "@swarmkit/spec/admission";
+import { type Binding, bindingsOf, meantBy, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { pathKeyOf, toWrittenMounts } from "@swarmkit/spec/kept-mounts";
 import { isLocalVolume, slotOfService, toVolumeMount } from "@swarmkit/spec/local-data";
@@ -15,6 +15,7 @@ import type { CommandContext } from "../command/context.ts";
 import type { Risk } from "../risks.ts";
 import { type Sample, sampleImageVolumes, toUnaskedWarning } from "./check-image-volumes.ts";
 import { type ImageVolume, isEmptyVolume, keepsVolumes } from "./image-volumes.ts";
+import { readLocalData } from "./requests.ts";
 
 /** Each takes a request, so more volumes at one path count as having files. */
 const examinedVolumesMax = 20;
@@ -56,10 +57,14 @@ export async function findDiscards(
     const named = await listEmptyTargets(context, change);
     for (const [target, volumes] of Map.groupBy(own, toTarget)) {
       if (roleOf(spec, { target }) === "scratch" || (await areEmpty(context, volumes))) continue;
+      const wasScratch = roleOf(change.before, { target }) === "scratch";
+      const isUnmarked = wasScratch && volumes.every(({ task }) => keepsVolumes(task));
+      if (isUnmarked && !named.includes(target) && (await stayOnNodes(context, volumes, spec)))
+        continue;
       const subject = `the files in ${describeAnonymous(name, target)}`;
       const reason = `this change discards ${subject}`;
       const remedy = wasProtected
-        ? adviseProtected(volumes)
+        ? adviseProtected(volumes, isUnmarked)
         : `to keep them, first ${adviseProtection(spec)}`;
       const late = adviseLabel("future data");
       if (isStrict || named.includes(target))
@@ -146,7 +151,23 @@ export function adviseLabel(what: string): string {
   return `to keep ${what}, add '${protectDataPolicy.label}: "true"' to the service's deploy.labels`;
 }
 
-function adviseProtected(volumes: readonly ImageVolume[]): string {
+/** A node keeps a volume as soon as its scratch mark is gone, but by then the task's successor has been placed. */
+function stayOnNodes(
+  { client }: CommandContext,
+  volumes: readonly ImageVolume[],
+  spec: ServiceSpec,
+): Promise<boolean> {
+  const isTie = ({ isFree, place, targets }: Binding): boolean =>
+    !isFree &&
+    place?.isRequired === true &&
+    targets.some((target) => roleOf(spec, { target }) !== "scratch");
+  return readLocalData(client, (state) =>
+    volumes.every(({ task }) => task.slot === 0 || bindingsOf(state, task).some(isTie)),
+  );
+}
+
+function adviseProtected(volumes: readonly ImageVolume[], isUnmarked: boolean): string {
+  if (isUnmarked) return `to keep them, ${unmarkAdvice}`;
   return volumes.every(({ task }) => keepsVolumes(task))
     ? "to keep them, try again when the node has reported the volume, which takes a moment"
     : "to keep them, first upgrade swarmd on the service's nodes, and run it as root";
