@@ -159,7 +159,9 @@ export function findDirectory(
   const own = findRecord(state, directoryRecords, toKey(state, user, path));
   const { stack } = findServiceAndStack(state, user);
   if (own !== undefined || user.slot === 0 || stack === "") return own;
-  const all = omitPerNodeCopies(listOfStack(state, user, path));
+  const ofStack = listOfStack(state, user, path);
+  // Only a protected replica is asked for a choice, so any other follows one of the copies.
+  const all = protectsPlace(state, findLabels(state, user)) ? omitPerNodeCopies(ofStack) : ofStack;
   const written = all.filter(([, it]) => it.isWritable);
   const left = (written.length > 0 ? written : all).filter(([, it]) => isLeftOver(state, it));
   const canFollow = fitsOnOneNode(state.get("service", user.serviceId)?.spec ?? {});
