@@ -166,6 +166,48 @@ test("--keep-data keeps what has survived, and restores the rest", async () => {
   expect(site.listUsed().toSorted()).toEqual(["data", "index", "state"]);
 });
 
+test.each([
+  ["--keep-data", "newer"],
+  ["--accept-risk replace:shop_web:/x", "saved"],
+])("a drill asks about a stack's surviving directory: %s", async (flag, expected) => {
+  const { kit, lost, next } = await start();
+  await run(lost, "cluster update --defaults safe", 0, { user: undefined });
+  const labels = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
+  const web = { image: "box", volumes: ["./x:/x"], deploy: { labels } };
+  const files = { "compose.yaml": JSON.stringify({ services: { web } }) };
+  lost.write("/srv/shop/x", "saved");
+  await run(lost, "stack deploy shop --home host:/srv/shop", 0, { files });
+  await run(lost, "backup run shop_web");
+  await run(lost, "backup run");
+  const site = next();
+  site.write("/srv/shop/x", "newer");
+  await site.fetch({ ...kit, SWARM_DRILL: "true" });
+  await site.start();
+  expect(await run(site, "backup recover --drill", 1)).toContain("replace:shop_web:/x");
+  expect(site.read("/srv/shop/x")).toBe("newer");
+  await run(site, `backup recover --drill ${flag}`);
+  expect(site.read("/srv/shop/x")).toBe(expected);
+});
+
+test("a drill neither keeps nor replaces files that may be production's", async () => {
+  const { kit, lost, next } = await start();
+  const share = new Share();
+  lost.node.mount("/mnt/x", share);
+  lost.write("/mnt/x/files", "saved");
+  const create = "service create --protect-data --backup-method live --name files";
+  await run(lost, `${create} --volume /mnt/x/files:/files box`);
+  await run(lost, "backup run files");
+  await run(lost, "backup run");
+  lost.write("/mnt/x/files", "newer");
+  const site = next();
+  site.node.mount("/mnt/x", share);
+  await site.fetch({ ...kit, SWARM_DRILL: "true" });
+  await site.start();
+  const refusal = await run(site, "backup recover --drill --keep-data", 1);
+  expect(refusal.replace(/\s+/g, " ")).toContain("may be production's");
+  expect(site.read("/mnt/x/files")).toBe("newer");
+});
+
 test("--keep-data does not take a new disk's lost+found for data", async () => {
   const { read, site } = await loseSwarm("safe", "/srv/files");
   site.node.write("/srv/files/lost+found", {});

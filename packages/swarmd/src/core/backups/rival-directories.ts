@@ -30,7 +30,6 @@ import { canAnswer, classify, type SurveyAnswers } from "../local-data/path-surv
 import { hostOf } from "../model/engine-support.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findLineage } from "./lineage.ts";
 import type { RestoreRequest } from "./restore-types.ts";
 
 /** A path, and the nodes on which its files would be neither an old copy nor a writer's data. */
@@ -49,8 +48,7 @@ export function listRivalSearches({
 }
 
 function planSearch(view: ReadView, { spec }: Service, name: string): RivalSearch | undefined {
-  if (toData(name).kind !== "path" || !protectsData(view, spec) || findLineage(view).isDrill)
-    return undefined;
+  if (toData(name).kind !== "path" || !protectsData(view, spec)) return undefined;
   const own = listOwn(view, spec.annotations.name, name).map(([, it]) => it);
   if (own.length === 0 || own.some(isOnShare)) return undefined;
   // A choice for an enclosing path must not answer the question about this one.

@@ -3,8 +3,10 @@
 
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { restoreRecords } from "@swarmkit/spec/backups";
+import type { Binding } from "@swarmkit/spec/data-model";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { listRecords } from "@swarmkit/spec/swarm-state";
+import type { ReadView } from "../store/types.ts";
 import { findLineage } from "./lineage.ts";
 import { hasSameArchive } from "./restore-plan.ts";
 import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
@@ -118,16 +120,20 @@ export function describeSharingRefusal(
   return `${list("what")}; ${list("remedy")}, or run '${forced}' to accept ${list("result")}`;
 }
 
-/** Returns the directories in which a drill must not replace any files, because its host may have mounted production's share. */
+/** Whether this is a drill whose host may have mounted production's share at the path. */
+export function mayBeProduction(view: ReadView, { directory, isProject, kind }: Binding): boolean {
+  return findLineage(view).isDrill && kind === "path" && !(isProject && isOnOwnDisk(directory));
+}
+
+/** Returns the directories in which a drill must neither replace nor use any files. */
 export function listGuardedPaths(
   { view, service, restore }: RestoreRequest,
   { fills, nodeId, slot }: Load,
 ): readonly string[] {
-  if (!findLineage(view).isDrill || restore.isForced) return [];
+  if (restore.isForced) return [];
   const loaded = [...listRecords(view, restoreRecords).values()].flatMap((it) => it.loadedVolumes);
   return listReplaceable(view, service, slot)
-    .filter(({ kind, name }) => kind === "path" && fills.some((it) => it.name === name))
-    .filter(({ directory, isProject }) => !(isProject && isOnOwnDisk(directory)))
+    .filter((data) => mayBeProduction(view, data) && fills.some((it) => it.name === data.name))
     .map(({ name }) => name)
     .filter((path) => !loaded.includes(`${path}/${nodeId}`));
 }

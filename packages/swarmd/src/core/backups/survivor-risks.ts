@@ -34,7 +34,7 @@ import { nodeName } from "@swarmkit/spec/text";
 import { hostOf } from "../model/engine-support.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { findLineage } from "./lineage.ts";
+import { mayBeProduction } from "./shared-restore.ts";
 
 /** A volume or path that a restore of the recovery has yet to fill. */
 export interface PendingData {
@@ -63,8 +63,6 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
   const restores = [...listRecords(view, restoreRecords)].filter(([, it]) => it.isRecovery);
   const filled = new Set(restores.flatMap(([, it]) => listFilled(it)));
   const nodes = view.find("node", { by: "all" }).filter(supportsBackups);
-  // A drill that would use a path with files is refused.
-  const { isDrill } = findLineage(view);
   return restores.flatMap(([key, restore]) => {
     const service = view.get("service", restore.serviceId);
     if (service === undefined || !["waiting", "failed"].includes(restore.phase)) return [];
@@ -73,11 +71,14 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
     );
     return restore.heldVolumes.flatMap((name) => {
       const { kind } = toData(name);
-      if (filled.has(name) || (isDrill && kind === "path")) return [];
+      const own = bindings.filter((it) => it.name === name);
+      // Production's files can be neither kept nor replaced, so the restore refuses them.
+      const isRefused = own.length > 0 && own.every((it) => mayBeProduction(view, it));
+      if (filled.has(name) || isRefused) return [];
       return {
         service: key,
         name,
-        risk: nameRisk("replace", key, bindings.find((it) => it.name === name)?.targets[0] ?? name),
+        risk: nameRisk("replace", key, own[0]?.targets[0] ?? name),
         isProtected: protectsData(view, service.spec),
         nodes: nodes
           .filter((it) => kind !== "path" || hasFeature(it, "host-paths"))
