@@ -1,7 +1,9 @@
 // A server is lost, or loses only its swarm, and its owner sets it up again.
 import { expect, onTestFinished, test } from "vitest";
 import { formatKit } from "../../../../packages/spec/src/backups/index.ts";
+import { directoryRecords } from "../../../../packages/spec/src/local-data/directories.ts";
 import { succeed } from "../../../../packages/swarmd/src/core/lib/outcome.ts";
+import { changeRecord, listRecords } from "../../../../packages/swarmd/src/core/records/records.ts";
 import { makeTempDir } from "../../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { aUser } from "../../../../packages/swarmd/src/testing/access-world.ts";
 import { aCluster } from "../../../../packages/swarmd/src/testing/builders.ts";
@@ -40,8 +42,8 @@ async function start() {
   lost.write("data", "saved");
   await run(lost, "backup run db");
   const { variables: kit } = await lost.connect().call("GetRecoveryKit", {});
-  const next = (): Site => {
-    const site = new Site("host", 3, around);
+  const next = (hostname = "host"): Site => {
+    const site = new Site(hostname, 3, around);
     site.swarm.skip(lost.swarm.now + 60_000 - site.swarm.now);
     return site;
   };
@@ -166,10 +168,7 @@ test("--keep-data keeps what has survived, and restores the rest", async () => {
   expect(site.listUsed().toSorted()).toEqual(["data", "index", "state"]);
 });
 
-test.each([
-  ["--keep-data", "newer"],
-  ["--accept-risk replace:shop_web:/x", "saved"],
-])("a drill asks about a stack's surviving directory: %s", async (flag, expected) => {
+async function saveStack() {
   const { kit, lost, next } = await start();
   await run(lost, "cluster update --defaults safe", 0, { user: undefined });
   const labels = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "live" };
@@ -179,6 +178,32 @@ test.each([
   await run(lost, "stack deploy shop --home host:/srv/shop", 0, { files });
   await run(lost, "backup run shop_web");
   await run(lost, "backup run");
+  return { kit, next };
+}
+
+test.each([true, false])(
+  "down takes the former host for outdated, unless in a drill: %s",
+  async (isDrill) => {
+    const { kit, next } = await saveStack();
+    const site = next("other");
+    await site.fetch({ ...kit, SWARM_DRILL: String(isDrill) });
+    await site.start();
+    await run(site, `backup recover${isDrill ? " --drill" : ""}`);
+    site.swarm.write((tx) => {
+      for (const key of listRecords(tx, directoryRecords).keys())
+        changeRecord(tx, directoryRecords, key, { formerHostnames: ["host"] });
+      return succeed({});
+    });
+    const risks = await run(site, "stack ls --compose-risks");
+    expect(risks.includes("host has only an old copy")).toBe(!isDrill);
+  },
+);
+
+test.each([
+  ["--keep-data", "newer"],
+  ["--accept-risk replace:shop_web:/x", "saved"],
+])("a drill asks about a stack's surviving directory: %s", async (flag, expected) => {
+  const { kit, next } = await saveStack();
   const site = next();
   site.write("/srv/shop/x", "newer");
   await site.fetch({ ...kit, SWARM_DRILL: "true" });

@@ -2,6 +2,7 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
+import { currentKey, lineageRecords } from "@swarmkit/spec/backups";
 import {
   currentOf,
   listDirectories,
@@ -18,7 +19,7 @@ import {
 } from "@swarmkit/spec/local-data-operations";
 import { listWriters } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
-import { findResources, type SwarmState } from "@swarmkit/spec/swarm-state";
+import { findRecord, findResources, type SwarmState } from "@swarmkit/spec/swarm-state";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
@@ -51,7 +52,10 @@ export async function findAllOldCopies({
   client,
 }: CommandContext): Promise<readonly ComposeRisk[]> {
   const copies = await readLocalData(client, (state) =>
-    listStacks(state).flatMap((stack) => listOldCopies(state, stack, "first")),
+    listStacks(state)
+      .flatMap((stack) => listOldCopies(state, stack, "first"))
+      // The hosts that a drill knows only from its backup still have production's data.
+      .filter(({ nodeId }) => nodeId || !findRecord(state, lineageRecords, currentKey)?.isDrill),
   ).catch(ignoring("UNIMPLEMENTED"));
   // No Compose file has the name of a kept volume.
   return (copies ?? []).filter(({ name }) => !serviceOfKeptVolume(name));
