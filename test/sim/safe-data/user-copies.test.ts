@@ -1,6 +1,7 @@
 // The swarm switches to a copy that the user has made only if it has everything, or with consent.
 import { expect, test } from "vitest";
 import type { Files } from "../node/memory-files.ts";
+import { toArchive } from "../node/memory-programs.ts";
 import { Scenario } from "./scenario.ts";
 
 const path = "/srv/files";
@@ -108,3 +109,19 @@ test.each([path, "own"])("without protection, --no-copy leaves %s unasked", asyn
   await succeed(move);
   expect(host()?.name).toBe(to.name);
 });
+
+test.each([0, 1])(
+  "the choice of an imported volume with %i replicas needs consent",
+  async (count) => {
+    const { host, refuse, succeed, to, world } = await start("own");
+    const line = `volume import shop_own /shop/a.tar --node ${to.name}`;
+    const imported = await world.run({ line, files: { "a.tar": toArchive({ old: "1" }) } });
+    expect(imported.exitCode, imported.stderr).toBe(0);
+    await succeed(`service scale shop_db=${count}`);
+    const choose = `volume choose shop_own --node ${to.name}`;
+    await refuse(choose, count === 0 ? "has other" : "is still writing", "--force");
+    await succeed(`${choose} --force`);
+    await succeed("service scale shop_db=1");
+    expect(host()?.name).toBe(to.name);
+  },
+);

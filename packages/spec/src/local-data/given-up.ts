@@ -1,6 +1,6 @@
 // Finds the protected data that a choice, or a move without a copy, gives up for whatever another node has.
 
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isNodeLost } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
@@ -17,6 +17,7 @@ import { describeLeftUser } from "./path-users.ts";
 import { protectsData } from "./protection.ts";
 import { chooseRival } from "./rival-directories.ts";
 import { listSeparateWriters } from "./separate-writers.ts";
+import { listSlotRecords, listSlots } from "./slot-locator.ts";
 import { findExpandedDirectory } from "./templated-sources.ts";
 import { currentOf } from "./volume-index.ts";
 import { sharersOf } from "./volume-locator.ts";
@@ -39,14 +40,30 @@ export function listGivenUpByChoice(
   node: Node,
 ): readonly GivenUp[] {
   if (toData(name).kind === "path") return listPaths(state, findSpelling(state, name), node);
-  const [current, ...others] = currentOf(state, name);
-  if (current === undefined || others.length > 0 || current.rivals.length > 0) return [];
-  const { record } = current;
-  const isProtected = sharersOf(state, name).some((it) => protectsData(state, it.service.spec));
-  if (!isProtected || isOnNode(current, node.id) || record.presence === "missing") return [];
-  const source = findNodeOf(state, record);
-  if (source?.id === node.id) return [];
-  return [{ name, hostname: record.hostname, node: source, isUnused: isUnusedCopy(record) }];
+  const services = sharersOf(state, name)
+    .map(({ service }) => service)
+    .filter(({ spec }) => protectsData(state, spec));
+  const all = currentOf(state, name);
+  const used = services.flatMap((it) => listUsedData(state, it, name));
+  return all.flatMap((current) => {
+    const { record, rivals } = current;
+    // Of several copies, such as an imported one beside the original, only those that a replica has are given up.
+    const isUsed = all.length === 1 ? services.length > 0 : used.includes(record.dataId);
+    if (!isUsed || rivals.length > 0 || record.presence === "missing") return [];
+    const source = findNodeOf(state, record);
+    if (isOnNode(current, node.id) || source?.id === node.id) return [];
+    return { name, hostname: record.hostname, node: source, isUnused: isUnusedCopy(record) };
+  });
+}
+
+/** Returns the IDs of the volume's data on which the service's replicas run, or would start without a choice. */
+function listUsedData(state: SwarmState, service: Service, name: string): readonly string[] {
+  const recorded = listSlotRecords(state, service.spec.annotations.name).map(({ slot }) => slot);
+  return [...new Set([...listSlots(state, service), ...recorded])]
+    .flatMap((slot) => bindingsOf(state, slotOfService(service, slot)))
+    .flatMap((it) => (it.name === name && it.location ? it.location : []))
+    .filter(({ alternatives, isOwn }) => isOwn || alternatives.length === 0)
+    .map(({ current }) => current.record.dataId);
 }
 
 /** Returns nothing if the leader will refuse the choice. */
