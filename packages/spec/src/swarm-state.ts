@@ -49,7 +49,15 @@ export type TaskQuery =
   | { readonly by: "service"; readonly serviceId: string }
   | { readonly by: "node"; readonly nodeId: string }
   | { readonly by: "slot"; readonly serviceId: string; readonly slot: number }
-  | { readonly by: "task-state"; readonly state: TaskState };
+  | { readonly by: "task-state"; readonly state: TaskState }
+  /** Finds the few running tasks that report an error. */
+  | { readonly by: "running-error" };
+
+export const runningErrorKey = "error";
+
+export function runningErrorOf({ status }: Task): string {
+  return status.state === "RUNNING" && status.err !== "" ? runningErrorKey : "";
+}
 
 export type NodeQuery =
   | { readonly by: "role"; readonly role: NodeRole }
@@ -219,6 +227,8 @@ function toLookup(query: AnyQuery): readonly [wanted: string, keyFor: (object: n
       ];
     case "task-state":
       return [query.state, (task: Task) => task.status.state];
+    case "running-error":
+      return [runningErrorKey, runningErrorOf];
     case "moved-path":
       return [query.path, movedPathOf];
     case "role":

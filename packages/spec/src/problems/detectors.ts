@@ -90,7 +90,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "cron-skipped": "A long run makes a cron job skip later runs.",
   }),
   row("service", detectLostData, { "data-missing": "A task is running without its local data." }),
-  row("node", detectEndangeredData, {
+  row("swarm", detectEndangeredData, {
     "database-unmounted": "A server keeps its database outside its task's mounts.",
     "stop-refused": "A task keeps running, because a stop would lose data.",
   }),

@@ -345,6 +345,12 @@ function explainStart(task: Task, { siblings }: TaskFacts): Reason {
   const lease = explainLeaseWait(task, siblings);
   if (lease !== undefined) return lease;
   if (status.state === "READY" && desiredState === "READY") {
+    const held = siblings.find(describeRefusedStop);
+    if (held !== undefined)
+      return {
+        why: `the previous task ${describeRefusedStop(held)}`,
+        remedy: adviseRefusedStop(held),
+      };
     const why = "it is waiting for the restart delay, or for the previous task to stop";
     return { why, remedy: "wait, or shorten --restart-delay" };
   }

@@ -1,7 +1,7 @@
 // A node keeps a task running, whatever the reason for the stop, if its server cannot write the data that it has in memory,
 // or has its database in no mount. Only the deletion of the task, as by `task rm`, gives that data up.
 
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "../index.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { wireTexts } from "../text/wire-texts.ts";
@@ -44,13 +44,14 @@ export function explainUnmountedDatabase(task: Task): Reason | undefined {
   };
 }
 
-/** Looks at a node's tasks, because a task that does not stop outlasts its slot and its service. */
-export function detectEndangeredData(
-  node: Node,
-  { state }: SwarmFacts,
-): Verdicts<"stop-refused" | "database-unmounted"> {
-  if (node.status.state === "DOWN") return [];
-  return state.find("task", { by: "node", nodeId: node.id }).flatMap((task) => {
+/** Looks at all tasks, because a task that does not stop outlasts its slot and its service. */
+export function detectEndangeredData({
+  nodesById,
+  state,
+}: SwarmFacts): Verdicts<"stop-refused" | "database-unmounted"> {
+  return state.find("task", { by: "running-error" }).flatMap((task) => {
+    const node = nodesById.get(task.nodeId);
+    if (node === undefined || node.status.state === "DOWN") return [];
     const refusal = describeRefusedStop(task);
     const reason = refusal
       ? { why: `it ${refusal}`, remedy: adviseRefusedStop(task) }

@@ -26,7 +26,7 @@ export async function readSwarm<R>(client: Client, read: (state: SwarmState) => 
     const isFiltered =
       table === "resource" ||
       (table === "service" && query.by === "id-prefix") ||
-      (table === "task" && query.by !== "task-state");
+      (table === "task" && query.by !== "task-state" && query.by !== "running-error");
     const key = toKey(table, isFiltered ? query : all);
     const part = loaded.get(toKey(table, all)) ?? loaded.get(key);
     if (part === undefined) missing.set(key, [table, isFiltered ? query : all]);

@@ -2,7 +2,7 @@
 import type { Message, StoreSnapshot } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { readLabel } from "@swarmkit/spec/labels";
-import { movedPathOf } from "@swarmkit/spec/swarm-state";
+import { movedPathOf, runningErrorKey, runningErrorOf } from "@swarmkit/spec/swarm-state";
 import type { Query, TableName, Tables } from "./types.ts";
 
 /** A snapshot field that holds a table. */
@@ -61,11 +61,13 @@ export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
       service: (task) => serviceKey(task.serviceId),
       node: (task) => task.nodeId,
       slot: (task) => slotKey(task.serviceId, task.slot),
+      "running-error": runningErrorOf,
     },
     areFiledAlike: (left, right) =>
       left.nodeId === right.nodeId &&
       left.slot === right.slot &&
-      left.serviceId === right.serviceId,
+      left.serviceId === right.serviceId &&
+      runningErrorOf(left) === runningErrorOf(right),
     scanned: { "task-state": (task) => task.status.state },
   },
   cluster: {
@@ -131,6 +133,8 @@ export function toIndexLookup(query: KeyedQuery): IndexLookup {
       return { index: query.by, key: slotKey(query.serviceId, query.slot) };
     case "task-state":
       return { index: query.by, key: query.state };
+    case "running-error":
+      return { index: query.by, key: runningErrorKey };
     case "moved-path":
       return { index: query.by, key: query.path };
     case "role":
