@@ -58,6 +58,11 @@ test.each([
     801704,
     "wait 1; files h1 /srv/files/sub; file accept db /a=own /b=/srv/files roles=/a=scratch; flags accept solo /a=/srv/files/sub:ro /c=own roles=/b=shared; safe; exchange /srv/files/sub; crash solo",
   ],
+  [
+    "a waiting task does not start on a mount that an update has just removed",
+    811329,
+    "wait 1; safe; file accept db /a=own image=store roles=/a=shared; file accept web /a=own:ro; after 8 new-leader; recover same; wait 6; flags yes web /a=/srv/files/sub; wait 6; crash db; wait 1; docker web /a=own",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -42,6 +42,7 @@ import { Rebalancer, type RebalancerOptions } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
 import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
 import { findSharedNode } from "./shared-place.ts";
+import { explainSuperseded } from "./superseded-tasks.ts";
 import { countFailure } from "./task-failures.ts";
 import { groupKey, type TaskGroup, uniqueKey } from "./task-group.ts";
 import { listVolumePreferences } from "./volume-preferences.ts";
@@ -174,6 +175,8 @@ export class Scheduler implements Component {
       const hasBecomeStateful =
         tracksSlots(store, event.object.spec) && !tracksSlots(store, event.old.spec);
       if (hasBecomeStateful) this.#bindTasksOf(id, store);
+      for (const task of store.find("task", { by: "service", serviceId: id }))
+        if (task.status.state === "PENDING" && isWanted(task)) this.#putWaiting(task, store, now);
     }
     this.#isBoundDue ||= this.#bound.size > 0 && affectsOwnNodes(event);
     if (this.#awaitingData.size > 0 && affectsOwnNodes(event))
@@ -464,6 +467,13 @@ export class Scheduler implements Component {
 
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
   #assign(task: Task, node: NodeInfo, store: Batch, now: Millis): boolean {
+    // The store can be ahead of the commit that is being handled, so this check cannot come earlier.
+    const hold = explainSuperseded(task, store);
+    if (hold !== undefined) {
+      this.#dropWaiting(task.id);
+      describeFailure(task.id, hold, store, now);
+      return false;
+    }
     const choice = this.#volumes.choose(clusterMounts(task), node);
     // A move claims the volumes of its tasks when they have arrived.
     const isBound = this.#bound.has(task.id) && moveMarkerOf(task) !== "planned";
