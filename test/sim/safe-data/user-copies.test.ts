@@ -110,18 +110,18 @@ test.each([path, "own"])("without protection, --no-copy leaves %s unasked", asyn
   expect(host()?.name).toBe(to.name);
 });
 
-test.each([0, 1])(
-  "the choice of an imported volume with %i replicas needs consent",
-  async (count) => {
-    const { host, refuse, succeed, to, world } = await start("own");
-    const line = `volume import shop_own /shop/a.tar --node ${to.name}`;
-    const imported = await world.run({ line, files: { "a.tar": toArchive({ old: "1" }) } });
-    expect(imported.exitCode, imported.stderr).toBe(0);
-    await succeed(`service scale shop_db=${count}`);
-    const choose = `volume choose shop_own --node ${to.name}`;
-    await refuse(choose, count === 0 ? "has other" : "is still writing", "--force");
-    await succeed(`${choose} --force`);
-    await succeed("service scale shop_db=1");
-    expect(host()?.name).toBe(to.name);
-  },
-);
+test.each([
+  ["service scale shop_db=1", "is still writing"],
+  ["service scale shop_db=0", "has other"],
+  ["stack rm -y shop", "has other"],
+  ["service update shop_db --mount-rm /a --accept-risk drop:shop_db:/a", "has other"],
+])("the choice of a stale import after %s needs consent", async (change, reason) => {
+  const { refuse, succeed, to, world } = await start("own");
+  const line = `volume import shop_own /shop/a.tar --node ${to.name}`;
+  const imported = await world.run({ line, files: { "a.tar": toArchive({ old: "1" }) } });
+  expect(imported.exitCode, imported.stderr).toBe(0);
+  await succeed(change);
+  const choose = `volume choose shop_own --node ${to.name}`;
+  await refuse(choose, reason, "--force");
+  await succeed(`${choose} --force`);
+});

@@ -40,16 +40,18 @@ export function listGivenUpByChoice(
   node: Node,
 ): readonly GivenUp[] {
   if (toData(name).kind === "path") return listPaths(state, findSpelling(state, name), node);
-  const services = sharersOf(state, name)
-    .map(({ service }) => service)
-    .filter(({ spec }) => protectsData(state, spec));
+  const sharers = sharersOf(state, name).map(({ service }) => service);
+  const services = sharers.filter(({ spec }) => protectsData(state, spec));
+  // A service that has been removed, or has lost the mount, returns to what its tasks have written.
+  const isAwaited = sharers.length === 0 && protectsData(state, { annotations: { labels: {} } });
   const all = currentOf(state, name);
   const used = services.flatMap((it) => listUsedData(state, it, name));
   return all.flatMap((current) => {
     const { record, rivals } = current;
     // Of several copies, such as an imported one beside the original, only those that a replica has are given up.
     const isUsed = all.length === 1 ? services.length > 0 : used.includes(record.dataId);
-    if (!isUsed || rivals.length > 0 || record.presence === "missing") return [];
+    const isNeeded = isUsed || (isAwaited && record.usedBy !== "");
+    if (!isNeeded || rivals.length > 0 || record.presence === "missing") return [];
     const source = findNodeOf(state, record);
     if (isOnNode(current, node.id) || source?.id === node.id) return [];
     return { name, hostname: record.hostname, node: source, isUnused: isUnusedCopy(record) };
