@@ -396,3 +396,6 @@ export function readRequestName(name: string): string | undefined {
 
 /** The name of a single file in its archive and in its staging volume. */
 export const fileEntry = ".swarmkit-file";
+
+/** These only keep a directory in version control. */
+export const placeholders: readonly string[] = [".DS_Store", ".gitignore", ".gitkeep", ".keep"];

@@ -161,7 +161,7 @@ test("a terminal is asked before a recovery replaces data", async () => {
 
 test("--keep-data keeps what has survived, and restores the rest", async () => {
   const { read, site } = await loseSwarm("safe", "state");
-  const report = await run(site, "backup recover --keep-data");
+  const report = await run(site, "backup recover --keep-data --accept-risk drop:files:/files");
   expect(report).toContain("db: data on host keeps its present data");
   expect(report).not.toContain("db: restored");
   expect(read()).toEqual("newer saved newer newer");
@@ -200,7 +200,7 @@ test.each([true, false])(
 );
 
 test.each([
-  ["--keep-data", "newer"],
+  ["--keep-data --accept-risk drop:shop_web:/x", "newer"],
   ["--accept-risk replace:shop_web:/x", "saved"],
 ])("a drill asks about a stack's surviving directory: %s", async (flag, expected) => {
   const { kit, next } = await saveStack();
@@ -238,6 +238,31 @@ test("--keep-data does not take a new disk's lost+found for data", async () => {
   site.node.write("/srv/files/lost+found", {});
   await run(site, "backup recover --keep-data");
   expect(read()).toEqual("newer newer newer saved");
+});
+
+test("--keep-data restores a directory that has only placeholders", async () => {
+  const { read, site } = await loseSwarm("safe", "/srv/files");
+  site.node.write("/srv/files", { ".gitkeep": "" });
+  await run(site, "backup recover --keep-data");
+  expect(read()).toEqual("newer newer newer saved");
+});
+
+test.each(["newer", "saved"])("--keep-data asks about another directory: %s", async (wanted) => {
+  const { kit, next } = await saveStack();
+  const site = next();
+  site.write("/srv/shop/x", "newer");
+  await site.fetch(kit);
+  await site.start();
+  const refusal = (await run(site, "backup recover --keep-data", 1)).replace(/\s+/g, " ");
+  expect(refusal).toContain("/srv/shop/x on host is not the directory that has had the files");
+  const [consent] = /--accept-risk drop:shop_web:\/x/.exec(refusal) ?? [];
+  const check = { keepData: true };
+  const { keptCopies } = await callAs(site.swarm, user, "CheckRecovery", check, site.apis);
+  const unasked = callAs(site.swarm, user, "ResumeRecovery", { keptCopies }, site.apis);
+  expect(await unasked.catch(String)).toContain("drop:shop_web:/x");
+  if (wanted === "saved") site.node.rename("/srv/shop/x", "/srv/shop/aside");
+  await run(site, `backup recover --keep-data${wanted === "saved" ? "" : ` ${consent}`}`);
+  expect(site.read("/srv/shop/x")).toBe(wanted);
 });
 
 test("--keep-data starts a service without a backup on its surviving volume", async () => {

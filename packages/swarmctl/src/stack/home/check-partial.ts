@@ -3,6 +3,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
 import type { Problems } from "@swarmkit/spec/compose";
+import { placeholders } from "@swarmkit/spec/directories";
 import type { GivenUp } from "@swarmkit/spec/local-data-operations";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -10,7 +11,6 @@ import { findDifference, findDoubt } from "../../operations/local-data/compare-c
 import { type Risk, tellRisks } from "../../operations/risks.ts";
 import type { HomeFacts } from "./choose-home.ts";
 import { formatCopy } from "./copy-command.ts";
-import { placeholders } from "./home-contents.ts";
 import type { RelativeMount } from "./relative-mounts.ts";
 
 interface DirectoryMove {

@@ -1,8 +1,9 @@
 // Formats the shell command with which a user copies a mount's files to a node.
 
 import { posix } from "node:path";
+import { placeholders } from "@swarmkit/spec/directories";
 import { formatShellLine } from "@swarmkit/spec/parse";
-import { placeholders, trimSlash } from "./home-contents.ts";
+import { trimSlash } from "./home-contents.ts";
 
 export interface Copy {
   readonly from: string;

@@ -1,13 +1,10 @@
 // Decides whether a directory has a project's files. The rule is the same for a checkout and for a node.
 
 import type { Node } from "@swarmkit/proto/types";
-import { isWithin } from "@swarmkit/spec/directories";
+import { isWithin, placeholders } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
-
-/** These only keep a directory in version control. */
-export const placeholders: readonly string[] = [".DS_Store", ".gitignore", ".gitkeep", ".keep"];
 
 export interface Contents extends VolumeInspection {
   /** Whether there is more than placeholders, empty directories and `filled`. */

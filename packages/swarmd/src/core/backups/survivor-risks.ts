@@ -41,6 +41,8 @@ export interface PendingData {
   readonly service: string;
   readonly name: string;
   readonly risk: string;
+  /** The risk of keeping a directory that is not the original. */
+  readonly keepRisk: string;
   readonly isProtected: boolean;
   /** The nodes on which it can have survived. */
   readonly nodes: readonly Node[];
@@ -75,10 +77,12 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
       // Production's files can be neither kept nor replaced, so the restore refuses them.
       const isRefused = own.length > 0 && own.every((it) => mayBeProduction(view, it));
       if (filled.has(name) || isRefused) return [];
+      const target = own[0]?.targets[0] ?? name;
       return {
         service: key,
         name,
-        risk: nameRisk("replace", key, own[0]?.targets[0] ?? name),
+        risk: nameRisk("replace", key, target),
+        keepRisk: nameRisk("drop", key, target),
         isProtected: protectsData(view, service.spec),
         nodes: nodes
           .filter((it) => kind !== "path" || hasFeature(it, "host-paths"))
@@ -156,4 +160,20 @@ export function describeReplacement(
       remedy: "check that swarmd is running there",
     });
   return findings;
+}
+
+/** Only the user knows whether a later directory is a copy of the data. */
+export function describeKeeping(
+  { keepRisk, service }: PendingData,
+  record: DirectoryRecord,
+): Finding {
+  return {
+    code: "surviving-data",
+    severity: "error",
+    subject: service,
+    risk: keepRisk,
+    reason: `${explainOtherDirectory(record).why}, and --keep-data uses it instead of the backup of ${service}`,
+    remedy:
+      "to restore the backup there, move its files away and repeat the command; keep it only if you have copied the lost swarm's data there",
+  };
 }

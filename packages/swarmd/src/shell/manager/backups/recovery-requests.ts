@@ -7,7 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { adviseConsent, readIntent } from "@swarmkit/spec/admission";
 import { toCopyKey } from "@swarmkit/spec/backups";
-import type { DirectoryRecord } from "@swarmkit/spec/directories";
+import { type DirectoryRecord, placeholders } from "@swarmkit/spec/directories";
 import { listHistory } from "../../../core/backups/lineage.ts";
 import { resumeRecovery } from "../../../core/backups/recovery.ts";
 import {
@@ -16,6 +16,7 @@ import {
   type UnheldPath,
 } from "../../../core/backups/rival-directories.ts";
 import {
+  describeKeeping,
   describeReplacement,
   findReplacedDirectory,
   listOtherDirectories,
@@ -54,15 +55,16 @@ export async function serveResumption(
   { caller, signal }: Call,
 ): Promise<object> {
   const intent = readIntent(request);
+  const isOpen = ({ risk = "" }): boolean => !intent?.acceptedRisks.includes(risk);
   const open = listPendingData(view()).filter(
-    ({ isProtected, risk }) => isProtected && !intent?.acceptedRisks.includes(risk),
+    (it) => it.isProtected && (isOpen(it) || request.keptCopies.length > 0),
   );
   const isKept = (copy: string): boolean => request.keptCopies.includes(copy);
   const { findings } =
     open.length > 0
       ? await repository.withCatalog(signal, "", (it) => survey(it, open, isKept))
       : { findings: [] };
-  const [first] = findings;
+  const first = findings.find(isOpen);
   if (first !== undefined)
     unwrap(refuseWith("failed-precondition", { ...first, remedy: adviseConsent(first, intent) }));
   const author = authorOf(caller.principal);
@@ -101,8 +103,10 @@ async function survey(
   const turns = new Semaphore(surveysAtOnceMax);
   const surveys = pending.map(async (data) => {
     const { name, nodes, service } = data;
+    const backup = backups.findLast((it) => it.service === service);
+    const ignore = backup && placeholders;
     const answers = await turns.run(() =>
-      inspectOnNodes(context, { name, nodes, answerMsMax }, signal),
+      inspectOnNodes(context, { name, ignore, nodes, answerMsMax }, signal),
     );
     // A node that has only just joined may not have reported yet that its copy is outdated.
     const filled = nodes.filter(({ id }) => {
@@ -114,15 +118,18 @@ async function survey(
     const replaced = filled.flatMap((node) => findReplaced(node) ?? []);
     const found = filled.filter((node) => findReplaced(node) === undefined);
     const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
-    const others = having.flatMap((node) =>
-      listOtherDirectories(store.view(), data, node, answers.get(node.id)?.identity),
-    );
+    const kept = found.filter((node) => !having.includes(node));
+    const listOthers = (node: Node): readonly DirectoryRecord[] =>
+      listOtherDirectories(store.view(), data, node, answers.get(node.id)?.identity);
+    const others = having.flatMap(listOthers);
     const silent = nodes.filter(({ id }) => !answers.has(id));
-    const backup = backups.findLast((it) => it.service === service);
     return {
-      keptCopies: found.map(({ id }) => toCopyKey(name, id)).filter(isKept),
+      keptCopies: kept.map(({ id }) => toCopyKey(name, id)),
       findings: backup
-        ? describeReplacement(data, { having, others, replaced, silent }, backup, wallNow())
+        ? [
+            ...describeReplacement(data, { having, others, replaced, silent }, backup, wallNow()),
+            ...kept.flatMap(listOthers).map((it) => describeKeeping(data, it)),
+          ]
         : [],
     };
   });

@@ -41,6 +41,8 @@ interface Question {
   readonly name: string;
   /** The part of a volume that counts. */
   readonly subpath?: string | undefined;
+  /** The names that do not keep a path from being bare. */
+  readonly ignore?: readonly string[] | undefined;
   readonly nodes: readonly Node[];
   readonly answerMsMax: Millis;
 }
@@ -48,7 +50,7 @@ interface Question {
 /** A node that fails or is slow gives no answer. */
 export async function inspectOnNodes(
   { callNode, clock }: Pick<SurveyOptions, "callNode" | "clock">,
-  { answerMsMax, name, nodes, subpath }: Question,
+  { answerMsMax, ignore, name, nodes, subpath }: Question,
   cancel: AbortSignal,
 ): Promise<SurveyAnswers> {
   const over = new AbortController();
@@ -56,7 +58,7 @@ export async function inspectOnNodes(
   const answers = new Map<string, VolumeInspection>();
   const calls = nodes.map(async (node) => {
     const volumes = new NodeVolumes(callNode, { nodeId: node.id, hostname: hostOf(node) });
-    const call = { volume: name, operation: "inspect", query: { subpath } } as const;
+    const call = { volume: name, operation: "inspect", query: { ignore, subpath } } as const;
     answers.set(node.id, await volumes.ask(call, signal));
   });
   await waitAtMost(clock, answerMsMax, Promise.allSettled(calls));
