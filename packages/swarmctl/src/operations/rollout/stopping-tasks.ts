@@ -42,7 +42,7 @@ export function judgeStops(view: ServiceView, verdict: Verdict): Verdict {
   return listSurplus(view).some(isAwaited) ? { kind: "under-way" } : verdict;
 }
 
-/** Returns a warning for each surplus task that the wait has passed over. */
+/** Returns a warning for each surplus task whose node cannot confirm its stop. */
 export function listUnconfirmedStops(view: ServiceView): readonly string[] {
   return listSurplus(view).flatMap((it) => describeUnconfirmedStop(it, view.findNode(it)) ?? []);
 }
