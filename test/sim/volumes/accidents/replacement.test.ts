@@ -247,14 +247,19 @@ test("--keep-data restores a directory that has only placeholders", async () => 
   expect(read()).toEqual("newer newer newer saved");
 });
 
-test.each(["newer", "saved"])("--keep-data asks about another directory: %s", async (wanted) => {
+test.each([
+  ["newer", "host"],
+  ["saved", "host"],
+  ["newer", "other"],
+  ["saved", "other"],
+])("--keep-data asks about another directory: %s, on %s", async (wanted, host) => {
   const { kit, next } = await saveStack();
-  const site = next();
+  const site = next(host);
   site.write("/srv/shop/x", "newer");
   await site.fetch(kit);
   await site.start();
   const refusal = (await run(site, "backup recover --keep-data", 1)).replace(/\s+/g, " ");
-  expect(refusal).toContain("/srv/shop/x on host is not the directory that has had the files");
+  expect(refusal).toContain(`/srv/shop/x on ${host} is not the directory that has had the files`);
   const [consent] = /--accept-risk drop:shop_web:\/x/.exec(refusal) ?? [];
   const check = { keepData: true };
   const { keptCopies } = await callAs(site.swarm, user, "CheckRecovery", check, site.apis);

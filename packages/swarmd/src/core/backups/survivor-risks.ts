@@ -127,6 +127,24 @@ export function listOtherDirectories(
   );
 }
 
+/**
+ * Returns what `listOtherDirectories` would for the lost hosts, whose place a node of another name takes. `found` has the
+ * identities of all the directories with files.
+ */
+export function listStandIns(
+  view: ReadView,
+  { isProtected, name, service }: PendingData,
+  node: Node,
+  found: ReadonlyMap<Node, string>,
+): readonly DirectoryRecord[] {
+  const hostname = hostOf(node);
+  const records = listDirectories(view, name).filter((it) => isProtected && it.service === service);
+  const isLost = (record: DirectoryRecord): boolean =>
+    [...found.values()].every((identity) => isOtherDirectory(record, identity));
+  const isStandIn = records.every((it) => it.hostname !== hostname && isLost(it));
+  return isStandIn ? records.slice(0, 1).map((it) => ({ ...it, hostname })) : [];
+}
+
 /** The replacement of protected data is an error until the user accepts it. */
 export function describeReplacement(
   { isProtected, name, risk, service }: PendingData,

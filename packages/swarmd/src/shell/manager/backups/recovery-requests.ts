@@ -21,6 +21,7 @@ import {
   findReplacedDirectory,
   listOtherDirectories,
   listPendingData,
+  listStandIns,
   type PendingData,
 } from "../../../core/backups/survivor-risks.ts";
 import type { ControlContext } from "../../../core/control/context.ts";
@@ -119,8 +120,11 @@ async function survey(
     const found = filled.filter((node) => findReplaced(node) === undefined);
     const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
     const kept = found.filter((node) => !having.includes(node));
-    const listOthers = (node: Node): readonly DirectoryRecord[] =>
-      listOtherDirectories(store.view(), data, node, answers.get(node.id)?.identity);
+    const identities = new Map(found.map((it) => [it, answers.get(it.id)?.identity ?? ""]));
+    const listOthers = (node: Node): readonly DirectoryRecord[] => [
+      ...listOtherDirectories(store.view(), data, node, identities.get(node)),
+      ...listStandIns(store.view(), data, node, identities),
+    ];
     const others = having.flatMap(listOthers);
     const silent = nodes.filter(({ id }) => !answers.has(id));
     return {
