@@ -61,6 +61,15 @@ describe.runIf(isPossible)("a copy is exact", () => {
     await expectExactCopy();
   });
 
+  // rsync 3.2.7 needs the last pass for this, whereas 3.5.0 does not.
+  test("after the end of a file has become zeros", async () => {
+    const { copyLive, expectExactCopy, source } = await prepare();
+    shell(source, "head -c 16384 /dev/urandom > pages");
+    await copyLive();
+    shell(source, "truncate -s 8000 pages; head -c 8384 /dev/zero >> pages");
+    await expectExactCopy();
+  });
+
   test("after writes to a mapped page", async () => {
     // On a shared file system, the target's sync would hide a missing one on the source.
     const { expectExactCopy, source, transfer } = await prepare([], "/dev/shm");

@@ -132,14 +132,16 @@ export class VolumeTransfer {
     } else {
       if ((await this.#tryRsync({ final: true }, idleLimitsMs[0])) && (await this.#isEqual()))
         return;
-      // rsync skips a file with the right size and mtime, and it never breaks a hard link.
-      await this.#forward(
-        { ...this.#scanSource(key), operation: "manifest" },
-        { ...this.#scanTarget(key), operation: "repair" },
-      );
+      await this.#repair(key);
     }
     await this.#rsync({ final: true });
     if (await this.#isEqual()) return;
+    if (key !== undefined) {
+      // While it creates holes, rsync 3.2.7 leaves the old bytes in a file whose end has become zeros, as in a database.
+      await this.#repair(key);
+      await this.#rsync({ final: true }, { dense: Number.MAX_SAFE_INTEGER });
+      if (await this.#isEqual()) return;
+    }
     throw new Error(`the copy of volume ${this.#options.source.volume} differs from the original`);
   }
 
@@ -157,6 +159,14 @@ export class VolumeTransfer {
     await this.#rsync({});
     this.#checkpoint = seconds;
     this.#hasCopied = true;
+  }
+
+  /** rsync skips a file with the right size and mtime, and it never breaks a hard link. */
+  async #repair(key: string): Promise<void> {
+    await this.#forward(
+      { ...this.#scanSource(key), operation: "manifest" },
+      { ...this.#scanTarget(key), operation: "repair" },
+    );
   }
 
   async #invalidate(): Promise<void> {
