@@ -37,6 +37,11 @@ test.each([
     { saved: 1, restored: 0 },
   ],
   [
+    "a dump does not displace the archive of a volume that has had another path",
+    "safe; file accept db /c=part method=dump; flags accept db /a=own; wait 6; backup db; file accept db /c=none /a=part; grpc db /b=own; restore accept db first",
+    { saved: 1, restored: 0 },
+  ],
+  [
     "two paths' archives do not go into one volume without --force",
     "safe; file accept db /a=/srv/photos /b=own method=dump; backup db; flags accept db /a=own; restore yes db last",
     { saved: 1, restored: 0 },

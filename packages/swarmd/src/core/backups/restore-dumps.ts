@@ -1,7 +1,7 @@
 // Loads a dump with the service's own program, and decides which copies that replaces.
 
 import type { BackupFile, Service, Task } from "@swarmkit/proto/types";
-import { presetOfDump, restoreRecords } from "@swarmkit/spec/backups";
+import { presetOfDump, restoreRecords, toContainerPath } from "@swarmkit/spec/backups";
 import { type Binding, protectsData } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findVersionFor } from "@swarmkit/spec/in-force";
@@ -194,6 +194,8 @@ export function selectLoaded(
     staged.some((it) => it.name === name),
   );
   const changed = all.filter(({ name }) => loaded.some((it) => it.name === name));
+  const displaced = checkDisplacedArchives(request, load, changed);
+  if (displaced !== undefined) return displaced;
   const unchanged = all.filter((it) => !isFilled(it));
   const hasData = (it: Binding): boolean =>
     load.fills.some(({ archive, name }) => archive && name === it.name) ||
@@ -217,4 +219,21 @@ export function selectLoaded(
     .filter(({ name }) => !staying.some((it) => it.name === name))
     .map((it) => ({ ...it, isUnfilled: !isFilled(it) }));
   return checkLostVolumes(request, unchanged) ?? succeed(replaced);
+}
+
+/** A dump takes the place of an archive because both have the same data. One from another path may have nothing to do with it. */
+function checkDisplacedArchives(
+  { restore }: RestoreRequest,
+  { fills }: Load,
+  changed: readonly Binding[],
+): Refusal | undefined {
+  for (const { name, source, targets } of changed) {
+    const savedAt = fills.find((it) => it.name === name)?.archive?.target;
+    if (!savedAt || targets.map(toContainerPath).includes(savedAt)) continue;
+    if (restore.chosenVolumes.includes(source)) continue;
+    return obstacle(
+      `the dump would replace the backup's files of volume ${source}, which was mounted at ${savedAt} then; mount it there again, or name it with --volume to restore only the dump into it`,
+    );
+  }
+  return undefined;
 }
