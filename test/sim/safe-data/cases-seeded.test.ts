@@ -63,6 +63,11 @@ test.each([
     811329,
     "wait 1; safe; file accept db /a=own image=store roles=/a=shared; file accept web /a=own:ro; after 8 new-leader; recover same; wait 6; flags yes web /a=/srv/files/sub; wait 6; crash db; wait 1; docker web /a=own",
   ],
+  [
+    "a task that is already waiting gives a removed service time to write its first files",
+    821012,
+    "wait 1; flush; file accept db /c=/srv/files/sub; file accept web /c=own method=pause roles=/c=scratch; flags yes web image=store; safe; file accept db replicas=2; file accept web /a=/srv/files/sub image=store; wait 1; file yes db rename=store; file accept store rename=db",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

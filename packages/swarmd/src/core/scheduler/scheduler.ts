@@ -467,8 +467,8 @@ export class Scheduler implements Component {
 
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
   #assign(task: Task, node: NodeInfo, store: Batch, now: Millis): boolean {
-    // The store can be ahead of the commit that is being handled, so this check cannot come earlier.
-    const hold = explainSuperseded(task, store);
+    // The store can be ahead of the commit that is being handled, and a service may have been removed while the task waited.
+    const hold = explainSuperseded(task, store) ?? this.#leaving.explain(task, store);
     if (hold !== undefined) {
       this.#dropWaiting(task.id);
       describeFailure(task.id, hold, store, now);
