@@ -68,6 +68,11 @@ test.each([
     821012,
     "wait 1; flush; file accept db /c=/srv/files/sub; file accept web /c=own method=pause roles=/c=scratch; flags yes web image=store; safe; file accept db replicas=2; file accept web /a=/srv/files/sub image=store; wait 1; file yes db rename=store; file accept store rename=db",
   ],
+  [
+    "a reader's record on another host does not start a writer at its stack's home",
+    821900,
+    "wait 1; files h3 /srv/files/sub; file accept db /a=/srv/files/sub:ro method=dump roles=/a=shared; safe; file accept web hook=ok image=store; flags script db replicas=0; flags accept db replicas=1; wait 12; file yes db remove; file accept db /a=/srv/files/sub /b=./data image=store",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

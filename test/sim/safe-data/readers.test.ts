@@ -235,3 +235,16 @@ test("a task whose volume is not at its stack's home is told of --home", async (
   );
   expect((await run("task why shop_db")).stdout).toContain("deploy with --home NODE:DIRECTORY");
 });
+
+test("a former reader that comes to write at its stack's home waits for a choice", async () => {
+  const { hostOf, run, world } = await start(
+    "safe; files h3 /srv/files/sub; file accept db /a=/srv/files/sub:ro; file accept web image=store; wait 12; file yes db remove; file accept db /a=/srv/files/sub /b=./data image=store; wait 10",
+  );
+  expect((await run("service ps shop_db --no-trunc")).stdout).toContain(
+    "another node has the files",
+  );
+  const { exitCode, stderr } = await run("volume choose /srv/files/sub --node h1 --force");
+  expect(exitCode, stderr).toBe(0);
+  await world.wait(15_000);
+  expect(hostOf("shop_db")?.name).toBe("h1");
+});

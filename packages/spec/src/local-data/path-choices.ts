@@ -2,6 +2,7 @@
 
 import type { Finding, Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
+import { isEqual } from "../equal.ts";
 import { isNodeLost } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
@@ -16,7 +17,7 @@ import {
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, isLeftOver, listDirectories, toPathPrefix } from "./directory-locator.ts";
+import { findNodeOf, isLeftOver, listDirectories, listOfPath } from "./directory-locator.ts";
 import { toWarning } from "./left-data.ts";
 import { isTemplated } from "./local-volumes.ts";
 import { listPathPeers } from "./path-peers.ts";
@@ -51,16 +52,17 @@ export function findSpelling(state: SwarmState, typed: string): string {
 }
 
 export function choosePath(state: SwarmState, path: string, node: Node): PathChoice {
-  const directories = [...listRecords(state, directoryRecords, toPathPrefix(path))]
-    .filter(
-      ([, it]) => it.path === path && (isOnShare(it) || findNodeOf(state, it)?.id === node.id),
-    )
-    .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
   const open = state
     .find("task", { by: "task-state", state: "PENDING" })
     .filter((task) => isWanted(task) && meetsConstraints(task.spec, node))
     .flatMap((task) => listOpenPaths(state, task).map((it) => ({ ...it, task })))
     .filter(({ survey }) => survey.path === path);
+  // The node would reject a waiting task that still expects the files that it has read elsewhere.
+  const isGivenUp = (record: DirectoryRecord): boolean =>
+    !record.isWritable && open.some(({ binding }) => isEqual(binding.directory, record));
+  const directories = listOfPath(state, path)
+    .filter(([, it]) => isOnShare(it) || findNodeOf(state, it)?.id === node.id || isGivenUp(it))
+    .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
   const surveys = open.map(
     ({ survey }) => [toSurveyKey(survey), { ...survey, chosenId: node.id }] as const,
   );

@@ -128,18 +128,25 @@ export function listOpenPaths(state: SwarmState, given: Task): readonly OpenPath
     moveMarkerOf(task) !== "planned";
   const homePaths = findStackHome(state, task)?.paths ?? [];
   return bindings.flatMap((binding) => {
-    const { directory, isFree, kind, name: path, role } = binding;
+    const { kind, name: path, role } = binding;
     if (kind !== "path" || role === "scratch" || !isDataPath(path)) return [];
     if (homePaths.includes(path)) return [];
     const subject = { service, path };
     const stored = findRecord(state, surveyRecords, toSurveyKey(subject));
     const open = { binding, nodes, survey: stored ?? { ...noSurvey, ...subject } };
     if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
-    if (binding.isWritable && placesWriter(directory) && !(isFree && binding.isUnused)) return [];
+    if (isPlacedByRecord(state, binding)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying(binding) && own?.nodeId === findLastNodeId(state, task, binding)) return [];
     return open;
   });
+}
+
+/** A stack's home overrides a record on another host. Only the loss of a writer's files there has needed the user's consent. */
+function isPlacedByRecord(state: SwarmState, binding: Binding): boolean {
+  const { directory, isFree, isUnused, isWritable, node } = binding;
+  if (!isWritable || !directory || !placesWriter(directory) || (isFree && isUnused)) return false;
+  return directory.isWritable || findNodeOf(state, directory)?.id === node?.id;
 }
 
 export function judgePaths(state: SwarmState, task: Task): readonly PathVerdict[] {
