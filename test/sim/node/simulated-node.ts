@@ -243,11 +243,11 @@ export class SimulatedNode implements MemoryHost {
   }
 
   /** Adds or overwrites files, even on a full disk, and creates the volume or the directory if necessary. */
-  write(source: string, files: Files): void {
+  write(source: string, files: Files, Labels: Record<string, string> | null = null): void {
     const system = this.#files.fileSystemOf(this.pathOf(source));
     const { isFull } = system;
     system.isFull = false;
-    if (!source.startsWith("/")) this.#engine.add(source);
+    if (!source.startsWith("/")) this.#engine.add(source, { Labels });
     this.#files.write(this.pathOf(source), files);
     system.isFull = isFull;
   }

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { newRestore, restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { toDisplacementLabel } from "../../../packages/spec/src/local-data/operations.ts";
 import { copyKey, copyRecords } from "../../../packages/spec/src/records/index.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
@@ -397,4 +398,18 @@ test("a revert of one of the copies that a move has left names the others", asyn
   expect(printed).toContain(`'swarmctl volume revert data more --node ${own}'`);
   await follow(hosts, printed);
   expect(hosts.node(other).read("more")).toEqual(first);
+});
+
+test("a database that was in no mount goes to its replica's volume at that path", async () => {
+  const hosts = new OldCopyHosts();
+  const node = hosts.node("node-2");
+  const name = "db-database.2.replaced-1f0c9a3e";
+  const origin = { copyOf: "db:/pg", reason: "database", slot: 2, atMs: 1 };
+  node.write(name, { "pg/file": "first" }, toDisplacementLabel(origin));
+  const mount = "--mount source=pg{{.Task.Slot}},target=/pg --constraint node.hostname==node-2";
+  await hosts.ctl(`${create} --replicas 2 --sticky-volumes ${mount} box`);
+  await hosts.wait(10_000);
+  expect(await hosts.listOld()).toEqual(["db-database.2.replaced-ID node-2 db:/pg database"]);
+  await hosts.ctl(`volume revert ${name}`);
+  expect([node.read("pg1"), node.read("pg2")]).toEqual([{}, first]);
 });

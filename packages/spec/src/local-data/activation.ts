@@ -24,6 +24,8 @@ export interface Displacement {
   readonly atMs: number;
   /** The ID of the restore or the revert, which may have displaced several volumes. */
   readonly operationId?: string | undefined;
+  /** The slot of the task that had a database in no mount. */
+  readonly slot?: number | undefined;
 }
 
 export function toDisplacementLabel(displacement: Displacement): Labels {

@@ -40,7 +40,7 @@ export function explainUnmountedDatabase(task: Task): Reason | undefined {
   if (path === undefined) return undefined;
   return {
     why: `it ${task.status.err}`,
-    remedy: `mount a volume at ${path}, or set the server's data directory to a mount; then dump the database if you need it, and discard it with 'swarmctl task rm ${task.id}'; if it is disposable, add ${path}=scratch to the label ${mountRolesPolicy.label} instead`,
+    remedy: `mount a volume at ${path}, or set the server's data directory to a mount; then dump the database if you need it, and discard it with 'swarmctl task rm ${task.id}'; after that or a crash, look for an old copy with 'swarmctl volume ls --old'; if the database is disposable, add ${path}=scratch to the label ${mountRolesPolicy.label} instead`,
   };
 }
 

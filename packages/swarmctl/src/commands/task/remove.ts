@@ -18,7 +18,9 @@ export const taskRemove: AnyCommand = defineCommand<object>({
       const hasKeys = mayBeRunning(task) && hasProtectedData(task) && savesSnapshots(task.spec);
       const database = readUnmountedDatabase(task);
       if (database !== undefined)
-        context.tell(`Warning: task ${task.id} loses its database in ${toPrintable(database)}\n`);
+        context.tell(
+          `Warning: task ${task.id} loses its database in ${toPrintable(database)}; look for an old copy with 'swarmctl volume ls --old'\n`,
+        );
       else if (hasKeys || describeRefusedStop(task))
         context.tell(`Warning: task ${task.id} stops even if Redis cannot save its latest keys\n`);
     });

@@ -95,8 +95,11 @@ async function loadOldCopies(
     const volume = volumes.find((it) => it.name === name && it.nodeId === nodeId);
     const { labels = {} } = volume ?? {};
     const bytes = kind === "path" ? await measurePath(context, node, name) : volume?.bytes;
-    const { operationId: _, ...displacement } =
-      (copy.reason === "unmounted" ? undefined : readDisplacement(labels)) ?? {};
+    const {
+      operationId: _,
+      slot: _slot,
+      ...displacement
+    } = (copy.reason === "unmounted" ? undefined : readDisplacement(labels)) ?? {};
     const shown = context.resolvesNames ? hostname : nodeId;
     const atMs = (volume && (await askForDate(context, node, copy))) ?? copy.atMs;
     return { ...copy, atMs, ...displacement, node: shown, bytes, labels };

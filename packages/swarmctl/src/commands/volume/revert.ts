@@ -11,6 +11,7 @@ import { isWithin } from "@swarmkit/spec/directories";
 import type { Labels } from "@swarmkit/spec/labels";
 import { readDisplacement } from "@swarmkit/spec/local-data-operations";
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { splitMark } from "@swarmkit/spec/pods";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError, usageError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
@@ -136,30 +137,38 @@ async function toRevert(
   const volume = isSetAside
     ? await askEngine(context, { nodeId, method: "GET", path: `/volumes/${name}` })
     : {};
-  const { copyOf, reason } = readDisplacement((volume as { Labels?: Labels }).Labels ?? {}) ?? copy;
+  const { copyOf, reason, slot } =
+    readDisplacement((volume as { Labels?: Labels }).Labels ?? {}) ?? copy;
+  const isOfContainer = reason === "adoption" || reason === "database";
   const found = await readLocalData(context.client, (state): Target | undefined => {
-    if (reason === "adoption") return findMountFor(state, copyOf, to);
+    if (isOfContainer) return findMountFor(state, copyOf, slot, to);
     const target = to ?? findSuccessor(state, copyOf, nodeId);
     return target === undefined ? undefined : { subpath: "", target };
   });
   if (found !== undefined) return { name, nodeId, ...found };
-  const remedy =
-    reason === "adoption"
-      ? "mount a volume at that path, deploy the stack, and repeat this command"
-      : `mount ${copyOf} again${isSetAside ? " and repeat this command" : ", which needs no revert"}, or name the volume or path that gets the data with --to`;
+  const remedy = isOfContainer
+    ? "mount a volume at that path, deploy the stack, and repeat this command"
+    : `mount ${copyOf} again${isSetAside ? " and repeat this command" : ", which needs no revert"}, or name the volume or path that gets the data with --to`;
   throw cannotRevert(name, `no service has a mount in place of ${copyOf}`, remedy);
 }
 
 /** The old copy of a container's own files has them at their full paths. `copyOf` is `SERVICE:PATH`. */
-function findMountFor(state: SwarmState, copyOf: string, to?: string): Target | undefined {
+function findMountFor(
+  state: SwarmState,
+  copyOf: string,
+  slot?: number,
+  to?: string,
+): Target | undefined {
   const [, name = "", path = ""] = /^([^:]*):(.*)/s.exec(copyOf) ?? [];
   const [mounting] = state
     .find("service", { by: "name", name })
     .flatMap((service) => listMountings(state, service))
     .filter((it) => it.isWritable && isWithin(it.target, path) && it.name === (to ?? it.name))
+    .filter((it) => to !== undefined || it.user.slot === (slot ?? it.user.slot))
     .sort((left, right) => left.target.length - right.target.length);
-  if (mounting !== undefined) return { subpath: mounting.target, target: mounting.name };
-  return to === undefined ? undefined : { subpath: path, target: to };
+  if (mounting !== undefined)
+    return { subpath: splitMark(mounting.target)[1], target: mounting.name };
+  return to === undefined ? undefined : { subpath: splitMark(path)[1], target: to };
 }
 
 function cannotRevert(name: string, why: string, remedy: string): CliError {

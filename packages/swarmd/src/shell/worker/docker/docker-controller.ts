@@ -16,6 +16,7 @@ import { isOneOff } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ContainerInspectInfo, MountSettings } from "dockerode";
 import { isPrivateVolume } from "../../../core/agent/local-restarts.ts";
+import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { toMemberTask } from "../../../core/container/member-task.ts";
 import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
 import { selectFiles } from "../../../core/container/task-files.ts";
@@ -34,6 +35,7 @@ import type { AttachGate } from "./attach-gate.ts";
 import { findUnsigned } from "./check-signature.ts";
 import { ContainerProcess } from "./container-process.ts";
 import { type CreationOptions, createContainer } from "./create-container.ts";
+import type { DatabaseCopies } from "./database-copies.ts";
 import { completeCopyUps } from "./deferred-copy-up.ts";
 import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
@@ -75,6 +77,7 @@ export interface DockerControllerOptions extends CreationOptions, EngineFallback
   readonly signatureKeys: readonly string[];
   readonly attachGate: AttachGate;
   readonly names: Pick<ReservedNames, "reserveFor">;
+  readonly copies?: DatabaseCopies | undefined;
   /** Set if the task is the gateway's. */
   readonly proxy?: GatewayProxy | undefined;
 }
@@ -105,8 +108,8 @@ export class DockerController implements Controller {
     this.#containers = containers;
     this.#fallback = new EngineFallback(task, [...containers.values()], options);
     const isValidPod = isPod(task.spec) && findPodProblem(task.spec) === undefined;
-    const { clock, engine, events } = options;
-    this.#databases = new UnmountedDatabases({ clock, engine, redis: this.#servers });
+    const { clock, copies, engine, events } = options;
+    this.#databases = new UnmountedDatabases({ clock, copies, engine, redis: this.#servers });
     this.#lifecycle = isValidPod
       ? new Pod({ clock, engine, events, containers, task: () => this.#task })
       : this.#main;
@@ -186,14 +189,14 @@ export class DockerController implements Controller {
   async wait(signal: AbortSignal): Promise<TaskExit> {
     const waiting = this.#fallback.wait((own) => this.#lifecycle.wait(own), signal);
     const exit = await this.#whileRunning(waiting, signal);
-    removeFiles(this.#task);
+    await this.#ended(signal);
     return exit;
   }
 
   async awaitRecovery(signal: AbortSignal): Promise<TaskExit | undefined> {
     const waiting = this.#fallback.wait((own) => this.#lifecycle.awaitRecovery(own), signal);
     const exit = await this.#whileRunning(waiting, signal);
-    if (exit !== undefined) removeFiles(this.#task);
+    if (exit !== undefined) await this.#ended(signal);
     return exit;
   }
 
@@ -212,12 +215,12 @@ export class DockerController implements Controller {
 
   async shutdown(signal: AbortSignal): Promise<void> {
     await this.#fallback.stop((own) => this.#lifecycle.stop(own), true, signal);
-    removeFiles(this.#task);
+    await this.#ended(signal);
   }
 
   async terminate(signal: AbortSignal): Promise<void> {
     await this.#fallback.stop((own) => this.#lifecycle.kill(own), false, signal);
-    removeFiles(this.#task);
+    await this.#ended(signal);
   }
 
   async remove(signal: AbortSignal): Promise<void> {
@@ -228,6 +231,7 @@ export class DockerController implements Controller {
     removeFiles(this.#task);
     await removeVolumes(this.#options.engine, this.#task, signal);
     removeHostsFile(this.#task);
+    await this.#options.copies?.forget(this.#task.id);
     await this.#options.networks.release(this.#task, signal);
   }
 
@@ -257,6 +261,14 @@ export class DockerController implements Controller {
     this.#servers.close();
   }
 
+  /** A prune can remove a stopped container. If its database cannot be kept now, the removal tries again. */
+  async #ended(signal: AbortSignal): Promise<void> {
+    const { copies, monitor } = this.#options;
+    removeFiles(this.#task);
+    if (monitor.fault || readKeepLabel(this.#task) === undefined) return;
+    await copies?.keep(this.#task.id, signal).catch(() => signal.throwIfAborted());
+  }
+
   async #writeFiles(
     files: readonly TaskFile[],
   ): Promise<{ mounted: readonly TaskFile[]; rules: FileRules | undefined }> {
@@ -281,7 +293,7 @@ export class DockerController implements Controller {
   }
 
   #toContainer(member: Member): TaskContainer {
-    const { engine, events, logs, networks } = this.#options;
+    const { copies, engine, events, logs, networks } = this.#options;
     const own = (): Task => toMemberTask(this.#task, member.name);
     return new TaskContainer({
       name: toContainerName(taskName(this.#task), member),
@@ -298,7 +310,10 @@ export class DockerController implements Controller {
         await this.#beforeStart(own(), signal);
         await this.#options.monitor.confirmResponding(signal);
       },
-      beforeRemove: (info, signal) => logs.archive(info, this.#task, signal),
+      beforeRemove: async (info, signal) => {
+        await copies?.keep(this.#task.id, signal);
+        await logs.archive(info, this.#task, signal);
+      },
     });
   }
 

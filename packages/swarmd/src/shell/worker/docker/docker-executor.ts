@@ -39,6 +39,7 @@ import { inspectForLogs, readContainerLogs, readContainerRecords } from "./conta
 import { listSandboxes, readContainerNames } from "./container-names.ts";
 import { isRunning } from "./container-state.ts";
 import { ContainerUsage } from "./container-usage.ts";
+import { DatabaseCopies } from "./database-copies.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
 import {
@@ -131,6 +132,7 @@ export class DockerExecutor implements Executor {
   readonly #startCheck: StartCheck;
   #strayListener: (() => void) | undefined;
   #canFence = false;
+  #databaseCopies: DatabaseCopies | undefined;
   #cdi: CdiDevices | undefined;
   #layerDirectory: string | undefined;
   #nodeId: string | undefined;
@@ -297,6 +299,7 @@ export class DockerExecutor implements Executor {
       bypassed: () => this.#strayListener?.(),
       attachGate: this.#attachGate,
       names: this.nameKeeper,
+      copies: this.#databaseCopies,
       networks: this.#localNetworks,
       proxy: isGatewayTask(task) ? this.networks?.gateway : undefined,
     });
@@ -339,15 +342,17 @@ export class DockerExecutor implements Executor {
     });
     await this.nameKeeper.open(join(directory, "reserved-names"));
     this.#stackEvents.watchAll(() => void this.nameKeeper.changed());
+    const [clock, engine, keeper, log] = [this.#clock, this.#engine, this.volumeKeeper, this.#log];
+    const keeping = { clock, engine, keeper, keepFiles, log };
+    this.#databaseCopies = new DatabaseCopies({
+      ...keeping,
+      directory: join(directory, "databases"),
+    });
     return await SuspendedProjects.open({
-      keeper: this.volumeKeeper,
-      keepFiles,
+      ...keeping,
       names: this.nameKeeper,
       directory,
-      engine: this.#engine,
       images: this.#images,
-      clock: this.#clock,
-      log: this.#log,
       signal: this.#closing.signal,
     });
   }
@@ -386,6 +391,7 @@ export class DockerExecutor implements Executor {
     for (const container of containers) {
       // The engine uses the grace period that the container was created with.
       await this.#engine.stopContainer(container.Id, undefined);
+      await this.#databaseCopies?.keep(taskId, this.#closing.signal);
       const info = await this.#engine.findContainer(container.Id);
       if (info !== undefined) await this.#logRetention.archive(info);
       await this.#engine.removeContainer(container.Id);

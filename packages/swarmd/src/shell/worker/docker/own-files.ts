@@ -70,7 +70,8 @@ export async function keepOwnFiles(
     const wanted = new Set(paths.flatMap((it) => [...listParents(it), it]));
     const entries = [...wanted].map((it) => it.slice(1));
     const openArchive = () => engine.exportContainer(container.Id, signal);
-    await keepFiles(engine, { name, copyOf, entries, openArchive }, signal);
+    const origin = { copyOf, reason: "adoption" };
+    await keepFiles(engine, { name, origin, entries, openArchive }, signal);
     kept.push({ name, copyOf });
   }
   return kept;

@@ -14,6 +14,7 @@ import { pause } from "../../base/pause.ts";
 import { readProcessFile } from "../executor/host-process.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { type DataContainer, listDataContainers, lookDelaysMs } from "./data-containers.ts";
+import type { DatabaseCopies } from "./database-copies.ts";
 import type { Engine } from "./engine.ts";
 import { locateByPid } from "./locate-process.ts";
 import type { RedisServers } from "./redis-servers.ts";
@@ -35,6 +36,7 @@ interface Options {
   readonly clock: Clock;
   readonly engine: Engine;
   readonly redis: Pick<RedisServers, "askPersists">;
+  readonly copies?: Pick<DatabaseCopies, "note" | "forget"> | undefined;
   readonly findDirectory?: typeof findOwnDirectory;
 }
 
@@ -49,7 +51,7 @@ export class UnmountedDatabases {
   async watch(task: Task, signal: AbortSignal): Promise<string | undefined> {
     const { clock, engine } = this.#options;
     const known = readUnmountedDatabase(task);
-    if (known !== undefined) return isDisposable(task, known) ? "" : undefined;
+    if (known !== undefined) return (await this.#isGivenUp(task, known)) ? "" : undefined;
     for (const delayMs of isGuarded(task) ? lookDelaysMs : []) {
       if (delayMs > 0) await pause(clock, delayMs, signal);
       if (signal.aborted) break;
@@ -70,19 +72,25 @@ export class UnmountedDatabases {
     if (containers?.length === 0) return;
     const known = readUnmountedDatabase(task);
     // A database stays while its server restarts, or the engine cannot be asked.
-    const isKnown = known !== undefined && !isDisposable(task, known);
+    const isKnown = known !== undefined && !(await this.#isGivenUp(task, known));
     const path = isKnown ? known : await this.#find(task, containers ?? [], signal);
     if (path !== undefined)
       throw new ExecutorError("unavailable", wireTexts.databaseHeld.format(path));
   }
 
-  /** Never rejects. */
+  async #isGivenUp(task: Task, path: string): Promise<boolean> {
+    if (!isDisposable(task, path)) return false;
+    await this.#options.copies?.forget(task.id);
+    return true;
+  }
+
+  /** Notes what it finds. Never rejects. */
   async #find(
     task: Task,
     containers: readonly DataContainer[],
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { findDirectory = findOwnDirectory, redis } = this.#options;
+    const { copies, findDirectory = findOwnDirectory, redis } = this.#options;
     for (const container of containers) {
       const { id, pids, processes = [] } = container;
       const redisAt = findMainRedis(processes);
@@ -91,10 +99,13 @@ export class UnmountedDatabases {
         const directory = findDirectory(id, pids[at] ?? 0);
         if (directory === undefined || isDisposable(task, directory.path)) continue;
         const { has, path } = directory;
-        if ((at === redisAt ? redisLogs : sqlFiles).some(has)) return path;
-        if (at !== redisAt) continue;
-        const code = await redis.askPersists(container, path, signal).catch(() => undefined);
-        if (code === 0 || (code === redisExit.unreachable && has("dump.rdb"))) return path;
+        if (!(at === redisAt ? redisLogs : sqlFiles).some(has)) {
+          if (at !== redisAt) continue;
+          const code = await redis.askPersists(container, path, signal).catch(() => undefined);
+          if (code !== 0 && !(code === redisExit.unreachable && has("dump.rdb"))) continue;
+        }
+        await copies?.note(task, id, path);
+        return path;
       }
     }
     return undefined;

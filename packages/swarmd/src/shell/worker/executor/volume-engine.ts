@@ -1,7 +1,7 @@
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
 import { otherMarkers } from "@swarmkit/spec/labels";
-import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
+import type { Displacement, ListedContainer } from "@swarmkit/spec/local-data-operations";
 
 /** The engine operations that volume transfers need. */
 export interface VolumeEngine {
@@ -44,11 +44,14 @@ export interface VolumeKeeper {
   remove(): Promise<void>;
 }
 
-/** The entries of a container's archive that an adoption keeps in an old copy. */
+/** The entries of a container's archive that become an old copy. */
 export interface KeptFiles {
   readonly name: string;
-  readonly copyOf: string;
+  readonly origin: Omit<Displacement, "atMs">;
   readonly entries: readonly string[];
+  /** Whether a directory among the entries brings its contents. */
+  readonly isRecursive?: boolean;
+  readonly guardian?: VolumeKeeper;
   readonly openArchive: () => Promise<NodeJS.ReadableStream>;
 }
 

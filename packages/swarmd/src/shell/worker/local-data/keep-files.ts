@@ -6,10 +6,9 @@ import { unpackSome } from "./tar.ts";
 /** A repetition fills the same volume again. */
 export async function keepFiles(
   engine: VolumeEngine,
-  { copyOf, entries, name, openArchive }: KeptFiles,
+  { entries, guardian, isRecursive, name, openArchive, origin }: KeptFiles,
   signal: AbortSignal,
 ): Promise<void> {
-  const origin = { copyOf, reason: "adoption" };
-  const directory = await provideOldCopy({ disk: hostDisk, engine }, name, origin);
-  await unpackSome(directory, await openArchive(), entries, signal);
+  const directory = await provideOldCopy({ disk: hostDisk, engine, guardian }, name, origin);
+  await unpackSome(directory, await openArchive(), entries, signal, isRecursive);
 }

@@ -84,9 +84,10 @@ export async function unpackSome(
   archive: NodeJS.ReadableStream,
   entries: readonly string[],
   signal: AbortSignal,
+  isRecursive = false,
 ): Promise<void> {
   await writeFile(join(directory, entriesFile), entries.map((it) => `${it}\0`).join(""));
-  const selection = `--no-recursion --no-wildcards --null --verbatim-files-from -T ${entriesFile}`;
+  const selection = `--${isRecursive ? "" : "no-"}recursion --no-wildcards --null --verbatim-files-from -T ${entriesFile}`;
   const extract = `${tar} --same-owner --same-permissions -xf - ${selection} 2> /errors`;
   const lacksOnlySome = `[ -s /errors ] && ! grep -Ev 'Not found in archive$|due to previous errors$' /errors >&2`;
   const script = `{ ${extract} || { ${lacksOnlySome}; }; } && cat > /dev/null && rm ${entriesFile} && sync -f .`;
