@@ -406,10 +406,12 @@ test("a database that was in no mount goes to its replica's volume at that path"
   const name = "db-database.2.replaced-1f0c9a3e";
   const origin = { copyOf: "db:/pg", reason: "database", slot: 2, atMs: 1 };
   node.write(name, { "pg/file": "first" }, toDisplacementLabel(origin));
+  node.kept.add(name);
   const mount = "--mount source=pg{{.Task.Slot}},target=/pg --constraint node.hostname==node-2";
   await hosts.ctl(`${create} --replicas 2 --sticky-volumes ${mount} box`);
   await hosts.wait(10_000);
   expect(await hosts.listOld()).toEqual(["db-database.2.replaced-ID node-2 db:/pg database"]);
+  expect([...node.kept]).toContain(name);
   await hosts.ctl(`volume revert ${name}`);
   expect([node.read("pg1"), node.read("pg2")]).toEqual([{}, first]);
 });
