@@ -125,3 +125,56 @@ test.each([
   await refuse(choose, reason, "--force");
   await succeed(`${choose} --force`);
 });
+
+const create = "service create -d --restart-delay 1s --name";
+
+test.each([
+  ["a removed service with its own label", "", "--protect-data", ["service rm db"]],
+  [
+    "a service with its own label that has lost the mount",
+    "",
+    "--protect-data",
+    ["service update db --mount-rm /a --constraint-rm node.hostname==h1 --accept-risk drop:db:/a"],
+  ],
+  [
+    "a removed service, which a global one reads",
+    "safe",
+    "",
+    ["service rm db", `${create} agent --mode global --volume shop_own:/a:ro other`],
+  ],
+  [
+    "a removed service, which an unprotected one reads",
+    "safe",
+    "",
+    [`${create} agent --protect-data=false --volume shop_own:/a:ro other`, "service rm db"],
+  ],
+  ["a removed global service", "", "--protect-data --mode global", ["service rm db"]],
+])("a stale import needs consent to replace the data of %s", async (_, safe, flags, changes) => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  const run = async (line: string) => {
+    const result = await world.run({ line, files: { "a.tar": toArchive({ old: "1" }) } });
+    await world.wait(6000);
+    return result;
+  };
+  if (safe !== "") await scenario.do(safe);
+  for (const line of [
+    `${create} db --constraint node.hostname==h1 ${flags} --volume shop_own:/a box`,
+    "volume import shop_own /shop/a.tar --node h2",
+    "node pause h2",
+    ...changes,
+  ])
+    expect(await run(line), line).toMatchObject({ exitCode: 0 });
+  const choose = "volume choose shop_own --node h2";
+  const stderr = expect.stringContaining("has other files");
+  expect(await run(choose)).toMatchObject({ exitCode: 1, stderr });
+  expect(await run(`${choose} --force`)).toMatchObject({ exitCode: 0 });
+});
+
+test("the choice of the original needs no consent to give up an import", async () => {
+  const { from, succeed, to, world } = await start("own");
+  const line = `volume import shop_own /shop/a.tar --node ${to.name}`;
+  await world.run({ line, files: { "a.tar": toArchive({ old: "1" }) } });
+  await succeed("stack rm -y shop");
+  await succeed(`volume choose shop_own --node ${from.name}`);
+});

@@ -3,11 +3,12 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isNodeLost } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
-import { isUnusedCopy } from "../records/volume-copies.ts";
-import type { SwarmState } from "../swarm-state.ts";
+import { parseJson } from "../records/json-fields.ts";
+import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
+import { findResources, type SwarmState } from "../swarm-state.ts";
 import { compareTaskStates } from "../task-state.ts";
 import { type Binding, bindingsOf } from "./bindings.ts";
-import { isOnNode } from "./current-copies.ts";
+import { isOnNode, withRivals } from "./current-copies.ts";
 import { toData } from "./data.ts";
 import { isOnShare, isWithin, toHostName } from "./directories.ts";
 import { findNodeOf, findStackHome, listDirectories } from "./directory-locator.ts";
@@ -15,12 +16,13 @@ import { isTemplated } from "./local-volumes.ts";
 import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
 import { describeLeftUser } from "./path-users.ts";
 import { protectsData } from "./protection.ts";
+import { unmountedKey, unmountedRecords } from "./records.ts";
 import { chooseRival } from "./rival-directories.ts";
 import { listSeparateWriters } from "./separate-writers.ts";
 import { listSlotRecords, listSlots } from "./slot-locator.ts";
 import { findExpandedDirectory } from "./templated-sources.ts";
-import { currentOf } from "./volume-index.ts";
-import { sharersOf } from "./volume-locator.ts";
+import { currentOf, divideCopies } from "./volume-index.ts";
+import { type Location, sharersOf } from "./volume-locator.ts";
 import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export interface GivenUp {
@@ -40,32 +42,49 @@ export function listGivenUpByChoice(
   node: Node,
 ): readonly GivenUp[] {
   if (toData(name).kind === "path") return listPaths(state, findSpelling(state, name), node);
-  const sharers = sharersOf(state, name).map(({ service }) => service);
-  const services = sharers.filter(({ spec }) => protectsData(state, spec));
-  // A service that has been removed, or has lost the mount, returns to what its tasks have written.
-  const isAwaited = sharers.length === 0 && protectsData(state, { annotations: { labels: {} } });
-  const all = currentOf(state, name);
-  const used = services.flatMap((it) => listUsedData(state, it, name));
-  return all.flatMap((current) => {
-    const { record, rivals } = current;
-    // Of several copies, such as an imported one beside the original, only those that a replica has are given up.
-    const isUsed = all.length === 1 ? services.length > 0 : used.includes(record.dataId);
-    const isNeeded = isUsed || (isAwaited && record.usedBy !== "");
-    if (!isNeeded || rivals.length > 0 || record.presence === "missing") return [];
+  if (!isProtectedVolume(state, name)) return [];
+  const { givenUp, kept } = divideCopies(state, name, node.id);
+  const diverged = currentOf(state, name).flatMap((it) => (it.rivals.length ? withRivals(it) : []));
+  const locations = sharersOf(state, name).flatMap((it) => listLocations(state, it.service, name));
+  const used = locations
+    .filter(({ alternatives, isOwn }) => isOwn || alternatives.length === 0)
+    .map(({ current }) => current.record.dataId);
+  const isKeptWritten = Boolean(kept?.record.serviceId);
+  const isNeeded = ({ dataId, serviceId, usedBy }: CopyRecord): boolean => {
+    if (used.includes(dataId)) return true;
+    // What tasks have written outranks an import, whichever services mount the volume now.
+    if (Boolean(serviceId) !== isKeptWritten) return !isKeptWritten;
+    // Replicas that have located the volume either use another copy, or wait for this choice.
+    return locations.length === 0 && usedBy !== "";
+  };
+  return givenUp.flatMap((current) => {
+    const { record } = current;
+    if (diverged.includes(current) || record.presence === "missing" || !isNeeded(record)) return [];
     const source = findNodeOf(state, record);
-    if (isOnNode(current, node.id) || source?.id === node.id) return [];
+    if (source?.id === node.id) return [];
     return { name, hostname: record.hostname, node: source, isUnused: isUnusedCopy(record) };
   });
 }
 
-/** Returns the IDs of the volume's data on which the service's replicas run, or would start without a choice. */
-function listUsedData(state: SwarmState, service: Service, name: string): readonly string[] {
+/** A service that has been removed, or has lost the mount, can return to its data, so its protection counts too. */
+function isProtectedVolume(state: SwarmState, name: string): boolean {
+  const unlabeled = { annotations: { labels: {} } };
+  const former = findResources(state, unmountedRecords, unmountedKey(name))
+    .map(unmountedRecords.read)
+    .map(({ removed = "", service }) => {
+      const [existing] = state.find("service", { by: "name", name: service });
+      return ((parseJson(removed) as Partial<Service> | undefined) ?? existing)?.spec ?? unlabeled;
+    });
+  const specs = [...sharersOf(state, name).map(({ service }) => service.spec), ...former];
+  return (specs.length > 0 ? specs : [unlabeled]).some((it) => protectsData(state, it));
+}
+
+/** Returns where the service's replicas have the volume, or would look for it. A global service has no locations. */
+function listLocations(state: SwarmState, service: Service, name: string): readonly Location[] {
   const recorded = listSlotRecords(state, service.spec.annotations.name).map(({ slot }) => slot);
   return [...new Set([...listSlots(state, service), ...recorded])]
     .flatMap((slot) => bindingsOf(state, slotOfService(service, slot)))
-    .flatMap((it) => (it.name === name && it.location ? it.location : []))
-    .filter(({ alternatives, isOwn }) => isOwn || alternatives.length === 0)
-    .map(({ current }) => current.record.dataId);
+    .flatMap((it) => (it.name === name && it.location ? it.location : []));
 }
 
 /** Returns nothing if the leader will refuse the choice. */

@@ -13,7 +13,7 @@ import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.
 import { formatRevertCommand } from "../text/restore-command.ts";
 import { replacedName } from "./activation.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
-import { type CurrentCopy, isOnNode, listGivenUp, withRivals } from "./current-copies.ts";
+import { listGivenUp } from "./current-copies.ts";
 import { toData } from "./data.ts";
 import { directoryRecords, toHostName } from "./directories.ts";
 import { findNodeOf } from "./directory-locator.ts";
@@ -35,7 +35,7 @@ import {
 } from "./records.ts";
 import { chooseRival } from "./rival-directories.ts";
 import {
-  currentOf,
+  divideCopies,
   findCopy,
   hasOtherVolume,
   listCopies,
@@ -183,7 +183,7 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
     const remedy = "check the node, or add --force to start empty";
     return deny("copy-empty", name, "the node has no data in it", remedy);
   }
-  const { kept, givenUp } = divide(state, name, node);
+  const { kept, givenUp } = divideCopies(state, name, nodeId);
   const excluded = givenUp
     .flatMap(({ record }) => state.get("service", record.serviceId) ?? [])
     .find(({ spec }) => !meetsConstraints(spec.task, node));
@@ -249,24 +249,6 @@ function chooseDirectory(
   );
   const discardedNodeIds = [...new Set([...moved.discardedNodeIds, ...givenUp])];
   return { ...accept(...writes.slice(0, writesMax)), discardedNodeIds, findings };
-}
-
-/** A choice leaves the copies of an existing service's other replicas alone. */
-function divide(
-  state: SwarmState,
-  volume: string,
-  node: wire.Node,
-): { readonly kept: CurrentCopy | undefined; readonly givenUp: readonly CurrentCopy[] } {
-  const current = currentOf(state, volume);
-  const isHere = (one: CurrentCopy): boolean =>
-    isOnNode(one, node.id) || one.record.nodeId === node.id;
-  const hasReplicas =
-    current.length > 1 &&
-    current.some(({ record }) => record.isPerNode && state.get("service", record.serviceId));
-  const concerned = current.filter((one) => !hasReplicas || withRivals(one).some(isHere));
-  const all = concerned.flatMap(withRivals);
-  const kept = all.find((one) => isOnNode(one, node.id));
-  return { kept, givenUp: all.filter((one) => one !== kept) };
 }
 
 function leaseCopy(request: wire.LeaseCopyRequest, state: SwarmState): Decision {

@@ -92,6 +92,24 @@ export function currentOn(
     .find((it) => isOnNode(it, nodeId));
 }
 
+/** A choice leaves the copies of an existing service's other replicas alone. */
+export function divideCopies(
+  state: SwarmState,
+  volume: string,
+  nodeId: string,
+): { readonly kept: CurrentCopy | undefined; readonly givenUp: readonly CurrentCopy[] } {
+  const current = currentOf(state, volume);
+  const isHere = (one: CurrentCopy): boolean =>
+    isOnNode(one, nodeId) || one.record.nodeId === nodeId;
+  const hasReplicas =
+    current.length > 1 &&
+    current.some(({ record }) => record.isPerNode && state.get("service", record.serviceId));
+  const concerned = current.filter((one) => !hasReplicas || withRivals(one).some(isHere));
+  const all = concerned.flatMap(withRivals);
+  const kept = all.find((one) => isOnNode(one, nodeId));
+  return { kept, givenUp: all.filter((one) => one !== kept) };
+}
+
 /** Returns the data that the name most plainly means: that of an existing service, if any has some. */
 export function meantBy(state: SwarmState, name: string): readonly CurrentCopy[] {
   const all = currentOf(state, name);
