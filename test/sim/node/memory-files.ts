@@ -64,7 +64,7 @@ export class MemoryFiles {
 
   find(path: string): Entry | undefined {
     if (!path.startsWith("/")) return undefined;
-    const { system, rest } = this.#locate(path);
+    const { system, rest } = this.#locate(normalize(path));
     let entry: Entry | undefined = system.root;
     for (const name of rest.split("/")) {
       if (name === "" || name === ".") continue;

@@ -1,6 +1,7 @@
 // Describes what a spec's mounts show to its containers, in a form that can be compared with another spec's.
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import { cleanPath } from "../clean-path.ts";
 import { isEqual } from "../equal.ts";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
 import { isTemporaryPath, listDirectories } from "../local-data/directory-locator.ts";
@@ -32,6 +33,8 @@ export function sourceOf(spec: ServiceSpec, mount: Mount, slot: number): string 
   const given = path || mount.source;
   const user = slotOfService({ id: spec.annotations.name, spec }, slot);
   const name = expandSource(given, user);
+  // The engine resolves a bind mount's `..` as text, whereas the kernel follows the links in a volume's device.
+  if (mount.type === "BIND") return cleanPath(name);
   return path ? normalizeTarget(name) : join(name, mount.volumeOptions?.subpath ?? "");
 }
 

@@ -155,7 +155,8 @@ function hasLeftFiles(state: SwarmState, spec: ServiceSpec, mount: Mount, slot: 
     return expand(mount.source)
       .flatMap((name) => currentOf(state, name))
       .some(({ record }) => !isUnusedCopy(record));
-  return expand(sourceOf(spec, mount, slot))
+  // Records have a path as its mount spells it.
+  return expand(hostPathOf(mount))
     .flatMap((path) => listDirectories(state, path))
     .some((it) => it.service === spec.annotations.name && it.identity !== "");
 }

@@ -1,6 +1,7 @@
 // Identifies data. A name alone does not: each node has its own volumes, and may or may not have its own directories.
 
 import type { Mount } from "@swarmkit/proto/types";
+import { cleanPath } from "../clean-path.ts";
 import { hostPathOf, isDataPath, isWithin, reachesPath } from "./directories.ts";
 import { isLocalVolume, localVolumesOf } from "./local-volumes.ts";
 import { slotKey } from "./records.ts";
@@ -49,14 +50,15 @@ export function overlaps(one: Copy, other: Copy): boolean {
   if (one.kind !== other.kind || !(one.site === other.site || sites.includes(sharedSite)))
     return false;
   if (one.kind !== "path") return one.name === other.name;
-  return isWithin(one.name, other.name) || isWithin(other.name, one.name);
+  const [left, right] = [cleanPath(one.name), cleanPath(other.name)];
+  return isWithin(left, right) || isWithin(right, left);
 }
 
 /** Whether the mount uses the data, wherever that is. */
 export function mountsData(mounted: MountedData, { kind, name }: Data): boolean {
   if (mounted.kind !== kind) return false;
   return kind === "path"
-    ? reachesPath(mounted.name, mounted.isWritable, name)
+    ? reachesPath(cleanPath(mounted.name), mounted.isWritable, cleanPath(name))
     : mounted.name === name;
 }
 

@@ -1,4 +1,5 @@
 // The `volumes` key of a service: `[SOURCE:]TARGET[:OPTIONS]`, or a mapping.
+import { cleanPath } from "../../clean-path.ts";
 import {
   accept,
   isPropagationMode,
@@ -13,7 +14,7 @@ import { withWritten } from "../shape/origin.ts";
 import { record } from "../shape/record.ts";
 import { bytes, choice, text, truth } from "../shape/scalars.ts";
 import { type Reading, type Shape, take } from "../shape/shape.ts";
-import { cleanPath, isInOtherHome, isWindowsPath, resolveMountSource } from "../source/paths.ts";
+import { isInOtherHome, isWindowsPath, resolveMountSource } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 import { modeNumber } from "./common.ts";
 

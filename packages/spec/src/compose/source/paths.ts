@@ -1,6 +1,8 @@
 // Path handling for the user's machine. The base directory selects the rules: those of Windows apply only in a
 // directory such as `C:\shop` or `\\server\share`, because a backslash is valid in a Linux file name.
 
+import { cleanPath } from "../../clean-path.ts";
+
 /** Splits off the drive, or the server and share, which `..` cannot leave. The rest has forward slashes. */
 function splitVolume(path: string): readonly [volume: string, rest: string] {
   const slashed = path.replaceAll("\\", "/");
@@ -15,20 +17,6 @@ function resolveOnWindows(folder: string, path: string): string {
   const isRelative = (volume === "" || isSameDrive) && !rest.startsWith("/");
   const below = cleanPath(`/${isRelative ? start : ""}/${rest}`);
   return `${volume || base}${below}`.replaceAll("/", "\\");
-}
-
-/** Normalizes a path: resolves `.` and `..`, and removes repeated and trailing slashes. */
-export function cleanPath(path: string): string {
-  const isRooted = path.startsWith("/");
-  const parts: string[] = [];
-  for (const part of path.split("/")) {
-    if (part === "" || part === ".") continue;
-    if (part !== ".." || (parts.length === 0 && !isRooted) || parts.at(-1) === "..")
-      parts.push(part);
-    else parts.pop();
-  }
-  const joined = parts.join("/");
-  return isRooted ? `/${joined}` : joined || ".";
 }
 
 export function folderOf(path: string): string {
