@@ -318,10 +318,19 @@ export class Scenario {
 
   #return(): void {
     for (const { host, path } of this.#exchanged.splice(0)) {
+      // A replica that has had its first start on the other directory would rightly wait for that one.
+      if (this.#hasWriter(host, path)) continue;
       this.#returnCount += 1;
       this.#rename(host, path, `${path}.other${this.#returnCount}`);
       this.#rename(host, `${path}.away`, path);
     }
+  }
+
+  #hasWriter(host: string, path: string): boolean {
+    const running = this.world.hosts.find(({ name }) => name === host)?.listRunning() ?? [];
+    return this.world.replicas.sights
+      .filter((it) => it.isWritable && it.host === host && it.location === path)
+      .some(({ serviceId }) => running.some((it) => it.serviceId === serviceId));
   }
 
   #rename(host: string, from: string, to: string): void {
