@@ -73,6 +73,11 @@ test.each([
     821900,
     "wait 1; files h3 /srv/files/sub; file accept db /a=/srv/files/sub:ro method=dump roles=/a=shared; safe; file accept web hook=ok image=store; flags script db replicas=0; flags accept db replicas=1; wait 12; file yes db remove; file accept db /a=/srv/files/sub /b=./data image=store",
   ],
+  [
+    "a reader that its constraints keep from a new writer restarts beside its own data",
+    830494,
+    "wait 1; safe; file accept db /a=anonymous /b=own:ro method=pause host=h3; flags accept solo /a=own /c=anonymous host=h1; backup db; restore accept db first",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

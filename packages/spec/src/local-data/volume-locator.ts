@@ -253,17 +253,21 @@ function findReaderNodeId({
     .sort(newestFirst)[0]?.nodeId;
 }
 
-/** Where each node has separate data, a reader keeps the volume beside its own data, even if no writer has filled it. */
+/**
+ * Where each node has separate data, or constraints keep the writer apart, a reader keeps the volume beside its own data,
+ * even if no writer has filled it.
+ */
 function hasEmptyCopy(
-  { mount, state }: Request,
+  request: Request,
   last: SlotRecord | undefined,
   candidates: readonly CurrentCopy[],
 ): boolean {
+  const { mount, state } = request;
   if (mount.isWritable || !last?.readVolumes?.includes(mount.source)) return false;
   const own = findCopy(state, mount.name, last.nodeId);
   if (state.get("node", last.nodeId) === undefined || (own && !isUnusedCopy(own))) return false;
   const others = candidates.filter(({ record }) => record.nodeId !== last.nodeId);
-  return others.length > 0 && others.every(({ record }) => record.isPerNode);
+  return others.length > 0 && others.every((it) => it.record.isPerNode || isKeptApart(request, it));
 }
 
 /** A new slot of several takes over from the same slot of a removed service. The first also takes a sole copy that is no other slot's. */
@@ -283,10 +287,14 @@ function findInherited(
 }
 
 /** Two services whose constraints keep them apart cannot be meant to share their data. */
-function isSeparate({ state, user, mount, service }: Request, current: CurrentCopy): boolean {
+function isSeparate(request: Request, current: CurrentCopy): boolean {
+  return request.mount.isWritable && isKeptApart(request, current);
+}
+
+function isKeptApart({ state, user, service }: Request, current: CurrentCopy): boolean {
   const other = state.get("service", current.record.serviceId);
   if (other === undefined || other.id === service.id) return false;
-  if (service.spec.replicated === undefined || !mount.isWritable) return false;
+  if (service.spec.replicated === undefined) return false;
   const suitsOther = (node: Node): boolean => meetsConstraints(other.spec.task, node);
   return (
     nodesOf(state, current).some(suitsOther) &&
