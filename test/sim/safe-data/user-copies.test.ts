@@ -178,3 +178,37 @@ test("the choice of the original needs no consent to give up an import", async (
   await succeed("stack rm -y shop");
   await succeed(`volume choose shop_own --node ${from.name}`);
 });
+
+const importOn = (host: string) => `volume import shop_own /shop/a.tar --node ${host}`;
+const writeOn = (host: string) => [
+  `${create} db --constraint node.hostname==${host} --volume shop_own:/a box`,
+  "write",
+];
+
+test.each([
+  ["imports", [importOn("h1"), importOn("h3")], ["h1", "h3"]],
+  ["a writer's copy, not an import", [...writeOn("h3"), importOn("h2"), "service rm db"], ["h3"]],
+  ["imports on all nodes", ["h1", "h2", "h3"].map(importOn), ["h1", "h2", "h3"]],
+])("readers run only on %s", async (_, lines, hosts) => {
+  for (const replicas of [1, 3]) {
+    const scenario = new Scenario(1);
+    const { world } = scenario;
+    await scenario.do("safe");
+    const readers = `${create} web --replicas ${replicas} --volume shop_own:/a:ro other`;
+    for (const line of [...lines, readers]) {
+      if (line === "write") await scenario.do(line);
+      else {
+        const result = await world.run({ line, files: { "a.tar": toArchive({ old: "1" }) } });
+        expect(result.exitCode, result.stderr).toBe(0);
+      }
+      await world.wait(15_000);
+    }
+    const running = world.hosts.flatMap((it) => it.listRunning().map(() => it.name));
+    expect(running).toHaveLength(replicas);
+    expect(hosts).toEqual(expect.arrayContaining(running));
+    expect(new Set(running).size).toBe(Math.min(replicas, hosts.length));
+    const errors = world.view.find("task", { by: "all" }).flatMap(({ status }) => status.err || []);
+    expect(errors).toEqual([]);
+    expect((await world.run({ line: "status" })).stdout).not.toContain("data-missing");
+  }
+});

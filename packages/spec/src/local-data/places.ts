@@ -110,14 +110,15 @@ function mustWait(state: SwarmState, user: VolumeUser, location: Location): bool
   });
 }
 
-/** The only copy that a task or an import has written, or the slot's own, is data, even if it is only read now. A reader gives a copy no generation. */
+/** A copy that a task or an import has written, or the slot's own, is data, even if it is only read now. A reader gives a copy no generation. */
 function keepsReadData(
   state: SwarmState,
   reader: Service | undefined,
   { alternatives, current: { record }, isOwn }: Location,
 ): boolean {
   const isWritten = record.generation > 0 && (isOwn || !record.isPerNode) && !isUnusedCopy(record);
-  if (!isWritten || alternatives.length > 0 || reader === undefined) return false;
+  const isAnyCopy = alternatives.length > 0 && record.serviceId === "";
+  if (!isWritten || isAnyCopy || reader === undefined) return false;
   return isStickyByProtection(state, reader.spec);
 }
 

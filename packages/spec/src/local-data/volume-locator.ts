@@ -2,6 +2,7 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
+import { takesTasks } from "../fitness/judge-fitness.ts";
 import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { findServiceOf, inForce, listVersions } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
@@ -210,9 +211,11 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
     if (candidates.length > 1 && candidates.some(isPreferred))
       candidates = candidates.filter(isPreferred);
   }
+  const isReader = service.spec.replicated !== undefined && !mount.isWritable;
+  const toRead = isReader && candidates.length > 1 && findCopiesToRead(request, candidates);
+  if (toRead) return toRead;
   if (candidates.length > 1 && isOneOfMany) return [];
   // Any of the copies will do if they were meant to differ, or if they were prepared by hand for a reader.
-  const isReader = service.spec.replicated !== undefined && !mount.isWritable;
   // A protected writer would take one node's files of a global service for all of its data.
   const isChoice = (record: CopyRecord): boolean =>
     record.writer === "" &&
@@ -225,6 +228,30 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
       (record.isPerNode && !isChoice(record)) || (isReader && record.generation === 0),
   );
   return areEqual ? candidates.slice(0, 1) : candidates;
+}
+
+/**
+ * A protected reader gets what tasks have written, as it would while they ran. Otherwise, the replicas spread over the
+ * copies that the user has prepared. Returns undefined if the copies are no reason to avoid any node.
+ */
+function findCopiesToRead(
+  { mount, owner, service, state, user }: Request,
+  candidates: readonly CurrentCopy[],
+): readonly CurrentCopy[] | undefined {
+  if (!protectsPlace(state, owner.spec)) return undefined;
+  const filled = candidates.filter(({ record }) => !isUnusedCopy(record));
+  if (filled.some(({ record }) => record.isPerNode)) return undefined;
+  const written = filled.filter(({ record }) => record.serviceId !== "");
+  if (written.length > 0) return written;
+  const isEverywhere = state
+    .find("node", { by: "all" })
+    .filter((node) => takesTasks(node) && meetsConstraints(user.spec, node))
+    .every(({ id }) => filled.some((it) => isOnNode(it, id)));
+  if (isEverywhere && isSpread(service.spec, mount)) return undefined;
+  const usable = filled.filter((it) => nodesOf(state, it).some(takesTasks));
+  const pool = usable.length > 0 ? usable : filled;
+  const chosen = pool[user.slot % pool.length];
+  return chosen && [chosen];
 }
 
 /** Global writers give each node separate data, unless their constraints leave them one node, on which the task can join them. */
