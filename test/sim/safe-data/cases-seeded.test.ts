@@ -78,6 +78,11 @@ test.each([
     830494,
     "wait 1; safe; file accept db /a=anonymous /b=own:ro method=pause host=h3; flags accept solo /a=own /c=anonymous host=h1; backup db; restore accept db first",
   ],
+  [
+    "a global writer's reader returns to its rejoined host",
+    831509,
+    "wait 1; files h2 /srv/files; file accept db /a=own mode=global; safe; file accept web /a=/srv/files:ro; docker db /b=/srv/files; wait 6; wait 3; wait 6; rejoin h2",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -22,10 +22,10 @@ export interface PathPeer {
   readonly mount: MountedData;
 }
 
-/** A global service has each node's own files, and an owner stands for its runs. */
+/** An owner stands for its runs. */
 const listPathUsers = cacheByIdentity((services: readonly Service[]) =>
   services
-    .filter(({ spec }) => !isGlobal(spec) && ownerIdOf(spec) === undefined)
+    .filter(({ spec }) => ownerIdOf(spec) === undefined)
     .flatMap((service) =>
       listMounted(slotOfService(service, 1))
         .filter(({ kind, name }) => kind === "path" && isDataPath(name))
@@ -33,8 +33,16 @@ const listPathUsers = cacheByIdentity((services: readonly Service[]) =>
     ),
 );
 
-/** Includes the replica's own service if that writes. Two readers do not depend on each other. */
+/** Omits global services, which have each node's own files. */
 export function listPathPeers(
+  state: SwarmState,
+  data: Pick<MountedData, "isWritable" | "name">,
+): readonly PathPeer[] {
+  return listPathSharers(state, data).filter(({ service }) => !isGlobal(service.spec));
+}
+
+/** Includes the replica's own service if that writes. Two readers do not depend on each other. */
+export function listPathSharers(
   state: SwarmState,
   { isWritable, name }: Pick<MountedData, "isWritable" | "name">,
 ): readonly PathPeer[] {

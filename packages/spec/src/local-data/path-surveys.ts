@@ -33,7 +33,7 @@ import {
   omitPerNodeCopies,
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
-import { listPathPeers, listSoleWriters, listWritten } from "./path-peers.ts";
+import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./path-peers.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -268,8 +268,8 @@ function findOwnCopy(state: SwarmState, task: VolumeUser, binding: Binding): Nod
   const isWritten = listDataOn(state, binding.directory?.nodeId ?? node.id).directories.some(
     (it) => it.isWritable && (isWithin(it.path, binding.name) || isWithin(binding.name, it.path)),
   );
-  const peers = [...listPathPeers(state, binding), ...listSoleWriters(state, binding.name)];
-  if (!isWritten && peers.length === 0) return undefined;
+  // A global writer's record ends with its node's ID, although the host may have rejoined.
+  if (!isWritten && listPathSharers(state, binding).length === 0) return undefined;
   const { hostname } = toHostName(node);
   const hasMoved = [binding.name, ...listParents(binding.name)]
     .flatMap((path) => listDirectories(state, path))
