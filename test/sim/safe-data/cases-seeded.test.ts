@@ -83,6 +83,11 @@ test.each([
     831509,
     "wait 1; files h2 /srv/files; file accept db /a=own mode=global; safe; file accept web /a=/srv/files:ro; docker db /b=/srv/files; wait 6; wait 3; wait 6; rejoin h2",
   ],
+  [
+    "a global service's old copy can be put back although a leader has started while its host was rejoining",
+    831901,
+    "wait 1; file accept db /a=own method=pause mode=global host=h2; safe; writing file accept db /a=/srv/photos; wait 6; after 1 new-leader; rejoin h2",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

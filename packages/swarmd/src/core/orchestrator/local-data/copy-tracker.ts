@@ -10,8 +10,9 @@ import {
   versionOf,
   withRivals,
 } from "@swarmkit/spec/local-data";
-import { type CopyRecord, copyRecords } from "@swarmkit/spec/records";
-import { listRecordsOn } from "@swarmkit/spec/swarm-state";
+import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
+import { type CopyRecord, copyRecords, isUnusedCopy } from "@swarmkit/spec/records";
+import { findResources, listRecordsOn } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
 import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
@@ -113,7 +114,7 @@ function pruneCopies(
   let copies = listCopies(store, name);
   for (const copy of copies.filter((one) => isGone(store, one) && !isRemembered(one))) {
     const rest = copies.filter((other) => other !== copy);
-    if (awaitsGivenUp(copy, rest)) continue;
+    if (awaitsGivenUp(copy, rest) || keepsUnmounted(store, copy, rest)) continue;
     const isIncidental = copy.generation === 0 || (copy.isPerNode && copy.writer === "");
     const isLast = !rest.some(({ dataId }) => dataId === copy.dataId) && copy.replaces === "";
     if (!(isIncidental && isLast) && summarize(store, rest) !== summarize(store, copies)) continue;
@@ -126,6 +127,12 @@ function pruneCopies(
 function awaitsGivenUp(choice: CopyRecord, others: readonly CopyRecord[]): boolean {
   if (choice.generation > 0 || choice.replaces === "") return false;
   return !others.some(({ dataId, state }) => dataId === choice.replaces && state === "discarded");
+}
+
+/** The note of where an old copy was mounted lasts only as long as one of its copies has a record. */
+function keepsUnmounted(view: ReadView, copy: CopyRecord, others: readonly CopyRecord[]): boolean {
+  if (others.length > 0 || copy.presence === "missing" || isUnusedCopy(copy)) return false;
+  return findResources(view, unmountedRecords, unmountedKey(copy.name)).length > 0;
 }
 
 function isGone(view: ReadView, { nodeId, presence }: CopyRecord): boolean {
