@@ -22,6 +22,7 @@ import { meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -240,7 +241,8 @@ function offerOldCopy(
   const { directory, node } = binding;
   const [user] = proposal
     .findSpecs(listSources, storageOf(mount))
-    .filter((it) => it !== spec && (isOnShare(directory) || meetsConstraints(it.task, node)));
+    .filter((it) => it !== spec && ownerIdOf(it) === undefined)
+    .filter((it) => isOnShare(directory) || meetsConstraints(it.task, node));
   if (user && !proposal.isOrphan(user) && !binding.isPerSlot)
     return `the files stay, and ${user.annotations.name} still mounts them`;
   if (!mountsOf(spec).some((it) => it.target === mount.target && it.source !== "" && isOnHost(it)))

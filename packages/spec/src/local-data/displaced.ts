@@ -1,6 +1,6 @@
 // Lists the old copies of the whole swarm, and finds the mount that has taken the place of each.
 
-import type { Resource, Service } from "@swarmkit/proto/types";
+import type { Resource, Service, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { programOf } from "../pods/writers.ts";
@@ -72,7 +72,9 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     if (mounted.some(isNeeded)) return undefined;
     // A paused update leaves the previous version's task running.
     const users = usersOf(state, copyOn(state, data, nodeId));
-    return users.some((it) => it.nodeId === nodeId) ? undefined : resource;
+    return users.some((it) => it.nodeId === nodeId && !isReadingRun(it, data))
+      ? undefined
+      : resource;
   };
   const dataNames = new Set(
     mounted
@@ -111,6 +113,12 @@ export function listDisplaced(state: SwarmState): readonly DisplacedCopy[] {
     return { ...toData(path), hostname, nodeId, copyOf: path, ...displacement };
   });
   return [...volumes, ...directories].filter(({ nodeId }) => state.get("node", nodeId));
+}
+
+/** A run, such as a backup's verification, can outlast its owner's mount. */
+function isReadingRun(task: Task, data: Data): boolean {
+  if (ownerIdOf({ annotations: task.serviceAnnotations }) === undefined) return false;
+  return !listMounted(task).some((it) => it.isWritable && mountsData(it, data));
 }
 
 /** A slot that has been scaled away returns to its data, but has no claim to scratch space. */
