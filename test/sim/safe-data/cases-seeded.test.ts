@@ -88,6 +88,11 @@ test.each([
     831901,
     "wait 1; file accept db /a=own method=pause mode=global host=h2; safe; writing file accept db /a=/srv/photos; wait 6; after 1 new-leader; rejoin h2",
   ],
+  [
+    "a writer that was admitted to a shared volume starts after that mark is gone",
+    831971,
+    "wait 1; safe; file accept db /a=anonymous /b=anonymous method=dump; flags accept solo /a=own roles=/a=shared; file accept db /c=own; flags no solo roles=/b=shared; ctl no service move solo.1 h1",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

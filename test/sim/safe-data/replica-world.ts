@@ -200,6 +200,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     for (const service of this.services)
       for (const replica of this.#listSettled(service).map((it) => this.#replicaOf(it)))
         if (!this.#awaitsMoveWithoutData(replica)) this.replicas.settle(replica);
+    for (const service of this.services) this.#acceptWaitingWriter(service);
     const isComplete = (it: Service) => this.isSettled(it) && it.spec.replicated?.replicas !== 0;
     if (this.services.every(isComplete)) this.replicas.settleWriters();
   }
@@ -289,6 +290,22 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     };
     const clock = { now: () => this.swarm.now, setTimer };
     return { callNode: new LeaderLink(this, () => false).connect(), clock };
+  }
+
+  /** A mark admits a further writer when its service is stored, and that writer may start only after the mark is gone. */
+  #acceptWaitingWriter(waiting: Service): void {
+    if (this.isSettled(waiting)) return;
+    const listWritten = ({ spec }: Service) =>
+      (spec.task.container?.mounts ?? []).filter((it) => !it.readonly && it.source !== "");
+    for (const other of this.services.filter((it) => it !== waiting)) {
+      const { name } = other.spec.annotations;
+      for (const { source, target } of listWritten(other))
+        if (
+          this.roleOf(name, target) === "shared" &&
+          listWritten(waiting).some((it) => it.source === source)
+        )
+          this.replicas.acceptWriters(name, ` ${source}`);
+    }
   }
 
   /** Returns the running tasks, unless the service is being updated. */
