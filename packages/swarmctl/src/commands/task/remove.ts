@@ -19,7 +19,7 @@ export const taskRemove: AnyCommand = defineCommand<object>({
       const database = readUnmountedDatabase(task);
       if (database !== undefined)
         context.tell(
-          `Warning: task ${task.id} loses its database in ${toPrintable(database)}; look for an old copy with 'swarmctl volume ls --old'\n`,
+          `Warning: task ${task.id} loses its database in ${toPrintable(database)}; its node keeps an old copy, unless it has one of an earlier task and this task is recent; check with 'swarmctl volume ls --old'\n`,
         );
       else if (hasKeys || describeRefusedStop(task))
         context.tell(`Warning: task ${task.id} stops even if Redis cannot save its latest keys\n`);
