@@ -212,3 +212,14 @@ test.each([
     expect((await world.run({ line: "status" })).stdout).not.toContain("data-missing");
   }
 });
+
+test("the choice of a scaled-away replica's copy is refused, since it would change nothing", async () => {
+  const { from, host, refuse, succeed, to, world } = await start("own", "");
+  await succeed("service scale shop_db=3");
+  await world.do("write");
+  await succeed("service scale shop_db=1");
+  await world.wait(15_000);
+  const [own, other] = host() === from ? [from, to] : [host(), from];
+  await refuse(`volume choose shop_own --node ${other.name}`, "keep their own");
+  await succeed(`volume choose shop_own --node ${own.name}`);
+});

@@ -66,6 +66,24 @@ export function listGivenUpByChoice(
   });
 }
 
+/** Returns a service whose replicas would all stay on other copies, because each node has separate data under the name. */
+export function findUnmovedService(
+  state: SwarmState,
+  name: string,
+  node: Node,
+): Service | undefined {
+  const { givenUp, kept } = divideCopies(state, name, node.id);
+  if (kept === undefined || givenUp.length > 0) return undefined;
+  const users = sharersOf(state, name).flatMap(({ service }) =>
+    listSlots(state, service)
+      .flatMap((slot) => bindingsOf(state, slotOfService(service, slot)))
+      .flatMap(({ location }) => (location?.mount.name === name ? { location, service } : [])),
+  );
+  const staysElsewhere = ({ alternatives, current }: Location): boolean =>
+    alternatives.length === 0 && current.record.dataId !== kept.record.dataId;
+  return users.every((it) => staysElsewhere(it.location)) ? users[0]?.service : undefined;
+}
+
 /** A service that has been removed, or has lost the mount, can return to its data, so its protection counts too. */
 function isProtectedVolume(state: SwarmState, name: string): boolean {
   const unlabeled = { annotations: { labels: {} } };

@@ -17,6 +17,7 @@ import { listGivenUp } from "./current-copies.ts";
 import { toData } from "./data.ts";
 import { directoryRecords, toHostName } from "./directories.ts";
 import { findNodeOf } from "./directory-locator.ts";
+import { findUnmovedService } from "./given-up.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
@@ -182,6 +183,13 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
   if (!force && (contents === "" ? presence === "missing" : contents !== "files")) {
     const remedy = "check the node, or add --force to start empty";
     return deny("copy-empty", name, "the node has no data in it", remedy);
+  }
+  const unmoved = contents === "files" ? findUnmovedService(state, name, node) : undefined;
+  if (unmoved !== undefined) {
+    const why = `each node has separate data in it, and the replicas of ${unmoved.spec.annotations.name} keep their own`;
+    const remedy =
+      "to give a replica these files, save them with 'swarmctl volume export', stop the service, and run 'swarmctl volume import --replace' for the replica's node";
+    return deny("copy-unusable", name, why, remedy);
   }
   const { kept, givenUp } = divideCopies(state, name, nodeId);
   const excluded = givenUp
