@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { readComposeRisks } from "../../../packages/swarmctl/src/hosts/down/down-steps.ts";
+import { recover } from "../safe-data/recovery.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const name = "ab".repeat(32);
@@ -77,6 +78,20 @@ test.each(["safe", "docker"])("down learns what Compose would lack (%s)", async 
   expect(await listRisks()).toEqual(expected.slice(1));
   expect(await world.ctl(`node rm --force ${from}`)).toContain(`${from} has only an old copy`);
 });
+
+test.each([true, false])(
+  "after a recovery, down names only a volume that a host has (%s)",
+  async (isLost) => {
+    const world = new AnonymousWorld();
+    await world.ctl("cluster update --defaults safe");
+    const mount = `source=${name},target=/a,volume-label=${stack}`;
+    await world.ctl(`service create --name shop_db --label ${stack} --mount ${mount} box`);
+    world.write("row");
+    await recover(world, isLost ? world.list()[0]?.host : "", true);
+    const risks = readComposeRisks(await world.ctl("stack ls --compose-risks"));
+    expect(risks.map(({ risk }) => risk)).toEqual(isLost ? [] : ["drop:shop_db:/a"]);
+  },
+);
 
 test.each(
   ["/srv/spool", "spool"].flatMap((source) =>

@@ -2,11 +2,12 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import { nameRisk } from "@swarmkit/spec/admission";
-import { currentKey, lineageRecords } from "@swarmkit/spec/backups";
+import { currentKey, lineageRecords, recoveryRecords } from "@swarmkit/spec/backups";
 import {
   currentOf,
   listDirectories,
   listLeftCopies,
+  listSlots,
   protectsData,
 } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
@@ -80,21 +81,37 @@ export async function findAnonymousVolumes(
 ): Promise<readonly ComposeRisk[]> {
   const services = ofStack(all, stack);
   if (services.every(({ spec }) => listAdoptedVolumes(spec).length === 0)) return [];
-  const guarded = await readLocalData(context.client, (state) =>
-    services.filter(({ spec }) => protectsData(state, spec)),
-  ).catch(ignoring("UNIMPLEMENTED"));
-  return services.flatMap((service) =>
-    listWriters(service.spec)
-      .filter(({ mount }) => isAdoptedMount(mount) || isKeptMount(mount))
-      .map(({ mount: { source, target: path }, name: owner }) => {
-        const name = toVolumeMount(source, true, slotOfService(service, 1))?.name ?? source;
-        const reason = `Compose would start ${owner} with an empty ${path}, because its files are in an anonymous volume`;
-        const remedy = `before you return to Compose, ${adviseName({ name, path, service: owner })}`;
-        if (!guarded?.includes(service)) return { reason, remedy };
-        const deploy = `in its file, in place of any other mount at that path, and run 'swarmctl stack deploy ${stack}'`;
-        return { reason, remedy: `${remedy} ${deploy}`, risk: nameRisk("drop", owner, path) };
-      }),
-  );
+  const list = (state?: SwarmState): readonly ComposeRisk[] =>
+    services.flatMap((service) => listAnonymousVolumes(state, stack, service));
+  return (await readLocalData(context.client, list).catch(ignoring("UNIMPLEMENTED"))) ?? list();
+}
+
+/** A recovered swarm, such as a drill, has the services of the lost one even if no host has their volumes. */
+function isNeverRecovered(state: SwarmState, service: Service, source: string): boolean {
+  if (findRecord(state, recoveryRecords, currentKey) === undefined) return false;
+  return [1, ...listSlots(state, service)].every((slot) => {
+    const name = toVolumeMount(source, true, slotOfService(service, slot))?.name;
+    return name !== undefined && currentOf(state, name).length === 0;
+  });
+}
+
+/** `state` is undefined if the leader keeps no index. */
+function listAnonymousVolumes(
+  state: SwarmState | undefined,
+  stack: string,
+  service: Service,
+): readonly ComposeRisk[] {
+  return listWriters(service.spec)
+    .filter(({ mount }) => isAdoptedMount(mount) || isKeptMount(mount))
+    .filter(({ mount }) => !state || !isNeverRecovered(state, service, mount.source))
+    .map(({ mount: { source, target: path }, name: owner }) => {
+      const name = toVolumeMount(source, true, slotOfService(service, 1))?.name ?? source;
+      const reason = `Compose would start ${owner} with an empty ${path}, because its files are in an anonymous volume`;
+      const remedy = `before you return to Compose, ${adviseName({ name, path, service: owner })}`;
+      if (!state || !protectsData(state, service.spec)) return { reason, remedy };
+      const deploy = `in its file, in place of any other mount at that path, and run 'swarmctl stack deploy ${stack}'`;
+      return { reason, remedy: `${remedy} ${deploy}`, risk: nameRisk("drop", owner, path) };
+    });
 }
 
 /** `lead` precedes the advice to move the data back. */
