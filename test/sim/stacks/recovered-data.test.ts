@@ -16,8 +16,8 @@ import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successo
 import {
   describeReplacement,
   findReplacedDirectory,
-  listOtherDirectories,
   listPendingData,
+  listUnknownFiles,
 } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
@@ -290,9 +290,9 @@ test("an earlier directory at the path is no survivor, unlike a later copy", asy
   for (const identity of [record?.identity, `local:${host}:1:${world.swarm.now}`])
     expect(findReplacedDirectory(world.view, data, node, identity)).toBeUndefined();
   const advise = (identity) => {
-    const others = listOtherDirectories(world.view, data, node, identity);
-    const survivors = { having: [node], silent: [], replaced: [], others };
-    return describeReplacement(data, survivors, { timeMs: 0 }, 0)[0]?.remedy;
+    const unknown = listUnknownFiles(world.view, data, new Map([[node, identity]]));
+    const survivors = { having: [node], silent: [], replaced: [], unknown };
+    return describeReplacement(data, survivors, { timeMs: 0 }, 0)[0]?.reason;
   };
   expect(advise(record?.identity)).not.toContain("new clone");
   expect(advise(`local:${host}:1:${world.swarm.now}`)).toContain("new clone");

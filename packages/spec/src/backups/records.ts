@@ -240,6 +240,8 @@ export interface RestoreRecord {
   readonly loadedVolumes: readonly string[];
   /** The `VOLUME/NODE_ID` of the copies that a recovery leaves as they are. */
   readonly survivors: readonly string[];
+  /** For a recovery: the IDs of the data that the lost swarm had in `heldVolumes`. */
+  readonly ownDataIds: readonly string[];
   /** The time of the backup, once it has been found. */
   readonly savedAt: number;
   /** When all data was in place and the service could start again, or 0. */
@@ -275,6 +277,7 @@ export const newRestore: RestoreRecord = {
   loadedBytes: 0,
   loadedVolumes: [],
   survivors: [],
+  ownDataIds: [],
   savedAt: 0,
   releasedAt: 0,
   notes: "",

@@ -1,8 +1,11 @@
 // A server is lost, or loses only its swarm, and its owner sets it up again.
+import { dirname } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { formatKit } from "../../../../packages/spec/src/backups/index.ts";
 import { directoryRecords } from "../../../../packages/spec/src/local-data/directories.ts";
+import { blankMarker } from "../../../../packages/spec/src/records/index.ts";
 import { succeed } from "../../../../packages/swarmd/src/core/lib/outcome.ts";
+import { toImported } from "../../../../packages/swarmd/src/core/local-data/markers.ts";
 import { changeRecord, listRecords } from "../../../../packages/swarmd/src/core/records/records.ts";
 import { makeTempDir } from "../../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { aUser } from "../../../../packages/swarmd/src/testing/access-world.ts";
@@ -103,6 +106,15 @@ test("an ID brings back a service that only the other swarm has had", async () =
   expect([site.read("data"), site.listUsed()]).toEqual(["saved", ["data"]]);
 });
 
+/** Gives the next server the lost one's volume, with its marker. */
+function survive(lost: Site, site: Site, name: string, rows: string): void {
+  site.write(name, rows);
+  const marker = lost.node.markerOf(name);
+  if (marker === undefined) return;
+  const files = { "swarmkit-copy.json": JSON.stringify(marker) };
+  site.node.write(dirname(site.node.pathOf(name)), files);
+}
+
 /** All data is newer than its backup. Only that of `app` and `files` is protected under either defaults. */
 async function loseSwarm(defaults: string, lostName = "") {
   const { kit, lost, next } = await start();
@@ -115,7 +127,7 @@ async function loseSwarm(defaults: string, lostName = "") {
   for (const name of names) lost.write(name, "saved");
   for (const name of ["app", "files"]) await run(lost, `backup run ${name}`);
   const site = next();
-  for (const name of names.filter((it) => it !== lostName)) site.write(name, "newer");
+  for (const name of names.filter((it) => it !== lostName)) survive(lost, site, name, "newer");
   await site.fetch(kit);
   await site.start();
   return { read: () => names.map((it) => site.read(it)).join(" "), site };
@@ -269,6 +281,68 @@ test.each([
   await run(site, `backup recover --keep-data${wanted === "saved" ? "" : ` ${consent}`}`);
   expect(site.read("/srv/shop/x")).toBe(wanted);
 });
+
+test.each(
+  ["drill", "import", "docker"].flatMap((origin) =>
+    ["saved", "stale"].map((wanted) => [origin, wanted]),
+  ),
+)("--keep-data asks about a volume from %s, and can end with %s data", async (origin, wanted) => {
+  const { kit, lost, next } = await start();
+  await run(lost, "cluster update --defaults safe", 0, { user: undefined });
+  await run(lost, "backup run");
+  const [earlier, site] = [next(), next()];
+  if (origin === "drill") {
+    await earlier.fetch({ ...kit, SWARM_DRILL: "true" });
+    await earlier.start();
+    await run(earlier, "backup recover --drill");
+  }
+  survive(earlier, site, "data", "stale");
+  if (origin === "import") {
+    const marker = JSON.stringify(toImported(blankMarker, "imported", site.swarm.now));
+    site.node.write(dirname(site.node.pathOf("data")), { "swarmkit-copy.json": marker });
+  }
+  await site.fetch(kit);
+  await site.start();
+  const prompt = await run(site, "backup recover --dry-run");
+  expect(prompt).toMatch(/^replace:db:\/data\tdata on host is not the volume/);
+  expect(prompt).not.toContain("may be newer");
+  const refusal = (await run(site, "backup recover --keep-data", 1)).replace(/\s+/g, " ");
+  expect(refusal).toMatch(/move the files on host away .* --accept-risk drop:db:\/data/);
+  const { keptCopies } = await callAs(
+    site.swarm,
+    user,
+    "CheckRecovery",
+    { keepData: true },
+    site.apis,
+  );
+  const unasked = callAs(site.swarm, user, "ResumeRecovery", { keptCopies }, site.apis);
+  expect(await unasked.catch(String)).toContain("drop:db:/data");
+  if (wanted === "saved") site.node.clear("data");
+  await run(
+    site,
+    `backup recover --keep-data${wanted === "saved" ? "" : " --accept-risk drop:db:/data"}`,
+  );
+  expect([site.read("data"), site.listUsed()]).toEqual([wanted, ["data"]]);
+});
+
+test.each([true, false])(
+  "--keep-data asks about a protected volume without a backup, unless it is the original: %s",
+  async (isOwn) => {
+    const { kit, lost, next } = await start();
+    await run(lost, "service create --protect-data --name notes --volume pages:/pages box");
+    lost.write("pages", "own");
+    await run(lost, "backup run");
+    const site = next();
+    if (isOwn) survive(lost, site, "pages", "own");
+    else site.write("pages", "other");
+    await site.fetch(kit);
+    await site.start();
+    const report = await run(site, "backup recover --keep-data", isOwn ? 0 : 1);
+    expect(report.includes("drop:notes:/pages")).toBe(!isOwn);
+    if (!isOwn) await run(site, "backup recover --keep-data --accept-risk drop:notes:/pages");
+    expect(site.listUsed()).toContain("pages");
+  },
+);
 
 test("--keep-data starts a service without a backup on its surviving volume", async () => {
   const { kit, lost, next } = await start();

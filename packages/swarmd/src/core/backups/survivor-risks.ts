@@ -13,6 +13,7 @@ import {
   bindingsOf,
   findCopy,
   findOutdatedHosts,
+  listCopies,
   listDirectories,
   listSlots,
   protectsData,
@@ -34,6 +35,7 @@ import { nodeName } from "@swarmkit/spec/text";
 import { hostOf } from "../model/engine-support.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
+import { findStatus } from "./backup-status.ts";
 import { mayBeProduction } from "./shared-restore.ts";
 
 /** A volume or path that a restore of the recovery has yet to fill. */
@@ -41,11 +43,19 @@ export interface PendingData {
   readonly service: string;
   readonly name: string;
   readonly risk: string;
-  /** The risk of keeping a directory that is not the original. */
+  /** The risk of keeping files that are not known to be the lost swarm's. */
   readonly keepRisk: string;
   readonly isProtected: boolean;
+  /** For a volume, the IDs by which the lost swarm's data is recognized. */
+  readonly ownIds: readonly string[];
   /** The nodes on which it can have survived. */
   readonly nodes: readonly Node[];
+}
+
+/** Protected files that are not known to be the lost swarm's current data. Only the user knows whether they are a copy of it. */
+export interface UnknownFiles {
+  readonly node: Node;
+  readonly why: string;
 }
 
 /** The nodes whose files a restore would replace, and those that have not said whether they have any. */
@@ -54,8 +64,26 @@ export interface Survivors {
   readonly silent: readonly Node[];
   /** The directories in whose place a node has other files, which cannot be kept. */
   readonly replaced: readonly DirectoryRecord[];
-  /** Those in whose place one of `having` has a later directory, which may or may not be a copy. */
-  readonly others?: readonly DirectoryRecord[];
+  /** What is known against the files of some of `having`. */
+  readonly unknown: readonly UnknownFiles[];
+}
+
+/** By volume, the IDs of the data that is in use or has no rival. A move keeps an ID, but a restore, as in a drill, does not. */
+export function listOwnDataIds(view: ReadView): ReadonlyMap<string, readonly string[]> {
+  const used = view
+    .find("service", { by: "all" })
+    .flatMap((service) => listSlots(view, service).map((slot) => userOfSlot(view, service, slot)))
+    .flatMap((user) => bindingsOf(view, user))
+    .flatMap(({ location }) => location?.current.record ?? []);
+  const sole = listCopies(view).filter((it) =>
+    ["current", "per-node"].includes(statusOf(view, it)),
+  );
+  return new Map(
+    [...Map.groupBy([...used, ...sole], ({ name }) => name)].map(([name, copies]) => [
+      name,
+      [...new Set(copies.map(({ dataId }) => dataId))],
+    ]),
+  );
 }
 
 /** Omits the data that the recovery itself has put there. Returns nothing while its restores run. */
@@ -71,6 +99,9 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
     const bindings = listSlots(view, service).flatMap((slot) =>
       bindingsOf(view, userOfSlot(view, service, slot)),
     );
+    // A recovery that an earlier release has begun knows only the data of the last backup.
+    const saved = Object.values(findStatus(view, key).dataIds);
+    const ownIds = restore.ownDataIds.length > 0 ? restore.ownDataIds : saved;
     return restore.heldVolumes.flatMap((name) => {
       const { kind } = toData(name);
       const own = bindings.filter((it) => it.name === name);
@@ -84,6 +115,7 @@ export function listPendingData(view: ReadView): readonly PendingData[] {
         risk: nameRisk("replace", key, target),
         keepRisk: nameRisk("drop", key, target),
         isProtected: protectsData(view, service.spec),
+        ownIds,
         nodes: nodes
           .filter((it) => kind !== "path" || hasFeature(it, "host-paths"))
           .filter((it) => !hasOldCopy(view, service, name, it)),
@@ -113,7 +145,7 @@ export function findReplacedDirectory(
 }
 
 /** Returns the records of the protected directories for which the node has another one now. */
-export function listOtherDirectories(
+function listOtherDirectories(
   view: ReadView,
   { isProtected, name, service }: PendingData,
   node: Node,
@@ -131,7 +163,7 @@ export function listOtherDirectories(
  * Returns what `listOtherDirectories` would for the lost hosts, whose place a node of another name takes. `found` has the
  * identities of all the directories with files.
  */
-export function listStandIns(
+function listStandIns(
   view: ReadView,
   { isProtected, name, service }: PendingData,
   node: Node,
@@ -145,10 +177,34 @@ export function listStandIns(
   return isStandIn ? records.slice(0, 1).map((it) => ({ ...it, hostname })) : [];
 }
 
+/** `found` has the nodes with files, and for a directory, its identity on each. */
+export function listUnknownFiles(
+  view: ReadView,
+  data: PendingData,
+  found: ReadonlyMap<Node, string>,
+): readonly UnknownFiles[] {
+  const { isProtected, name, ownIds } = data;
+  const explain = (node: Node): string | undefined => {
+    if (toData(name).kind === "path") {
+      const [other] = [
+        ...listOtherDirectories(view, data, node, found.get(node)),
+        ...listStandIns(view, data, node, found),
+      ];
+      return other && `${explainOtherDirectory(other).why}, and may be a new clone's or a drill's`;
+    }
+    if (ownIds.includes(findCopy(view, name, node.id)?.dataId ?? "")) return undefined;
+    return `${name} on ${hostOf(node)} is not the volume that the lost swarm is known to have used, and may be a drill's`;
+  };
+  return [...found.keys()].flatMap((node) => {
+    const why = isProtected ? explain(node) : undefined;
+    return why === undefined ? [] : { node, why };
+  });
+}
+
 /** The replacement of protected data is an error until the user accepts it. */
 export function describeReplacement(
   { isProtected, name, risk, service }: PendingData,
-  { having, others: [other] = [], replaced, silent }: Survivors,
+  { having, replaced, silent, unknown }: Survivors,
   backup: Pick<BackupEntry, "timeMs">,
   wallNow: number,
 ): readonly Finding[] {
@@ -163,13 +219,20 @@ export function describeReplacement(
     remedy:
       "mount its disk, and repeat the command; if these are the right files, 'swarmctl volume revert' puts them back after the recovery",
   }));
-  if (having.length > 0)
+  const own = having.filter((node) => !unknown.some((it) => it.node === node));
+  if (own.length > 0)
     findings.push({
       ...finding,
-      reason: `${name} on ${hosts(having)} has files that ${effect}`,
-      remedy: other
-        ? `${explainOtherDirectory(other).why}, and may be a new clone's, so add --keep-data only if you have copied the lost swarm's data there`
-        : "if these files are the lost swarm's data, add --keep-data to use them and restore only the rest",
+      reason: `${name} on ${hosts(own)} has files that ${effect}`,
+      remedy:
+        "if these files are the lost swarm's data, add --keep-data to use them and restore only the rest",
+    });
+  for (const { why } of unknown.filter(({ node }) => having.includes(node)))
+    findings.push({
+      ...finding,
+      reason: `${why}; ${saved} replaces its files and keeps them as an old copy`,
+      remedy:
+        "add --keep-data for these files only if you know that they are the lost swarm's data",
     });
   if (silent.length > 0)
     findings.push({
@@ -180,18 +243,26 @@ export function describeReplacement(
   return findings;
 }
 
-/** Only the user knows whether a later directory is a copy of the data. */
+/** `own` are the nodes whose files are not in doubt. */
 export function describeKeeping(
-  { keepRisk, service }: PendingData,
-  record: DirectoryRecord,
+  { keepRisk, name, service }: PendingData,
+  { node, why }: UnknownFiles,
+  own: readonly Node[],
+  hasBackup: boolean,
 ): Finding {
+  const fallback = hasBackup ? `the backup of ${service}` : `the data of ${service}`;
+  const right = own.length > 0 ? `the files on ${nameSome(own.map(nodeName))}` : fallback;
+  const join = own.length > 0 || hasBackup ? "" : "add the host that has it, ";
+  const where =
+    toData(name).kind === "path"
+      ? ""
+      : ` ('docker volume inspect ${name}' on ${hostOf(node)} shows their directory)`;
   return {
     code: "surviving-data",
     severity: "error",
     subject: service,
     risk: keepRisk,
-    reason: `${explainOtherDirectory(record).why}, and --keep-data uses it instead of the backup of ${service}`,
-    remedy:
-      "to restore the backup there, move its files away and repeat the command; keep it only if you have copied the lost swarm's data there",
+    reason: `${why}; --keep-data ${own.length > 0 ? "may use" : "uses"} it instead of ${right}`,
+    remedy: `to use ${right}, ${join}move the files on ${hostOf(node)} away${where} and repeat the command; keep them only if you know that they are the lost swarm's data`,
   };
 }

@@ -28,6 +28,7 @@ import { ensureDefaults, putKit } from "../backups/repository.ts";
 import { listAllVolumes } from "../backups/restore-requests.ts";
 import { listUnsaved } from "../backups/saved-data.ts";
 import { describeNodes } from "../backups/successors.ts";
+import { listOwnDataIds } from "../backups/survivor-risks.ts";
 import type { ControlContext } from "../control/context.ts";
 import { removeNode } from "../control/node-removal.ts";
 import { newTask } from "../model/new-task.ts";
@@ -51,6 +52,7 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
   return changeSnapshot(snapshot, { index, now }, (tx) => {
     const earlier = findRecord(tx, recoveryRecords, currentKey)?.formerNodes ?? [];
     const formerNodes = earlier.length === 0 ? describeNodes(tx) : earlier;
+    const ownIds = listOwnDataIds(tx);
     renewTasks(tx, context);
     // Removal also blacklists the certificates, so a host that turns up again cannot run its old tasks.
     for (const { id } of tx.find("node", { by: "all" }))
@@ -72,7 +74,7 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
     const notes = [
       ...disableAutolock(tx),
       ...describeRestoredAccess(tx, now),
-      ...awaitData(tx, context),
+      ...awaitData(tx, context, ownIds),
       ...describeUnused(tx, context),
       ...vanished
         .filter(({ service }) => service !== swarmKey)
@@ -116,7 +118,11 @@ function disableAutolock(tx: WriteTransaction): readonly string[] {
 }
 
 /** Holds every local volume until the backups of its writers have been restored. Returns what no backup can have. */
-function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly string[] {
+function awaitData(
+  tx: WriteTransaction,
+  { ids }: RecoveryContext,
+  ownIds: ReadonlyMap<string, readonly string[]>,
+): readonly string[] {
   const rank = ({ spec }: Service): number =>
     Number(isPolicySet(backupPolicy, spec)) +
     2 * Number(findStatus(tx, spec.annotations.name).savedAt > 0);
@@ -131,7 +137,8 @@ function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly str
     const volumes = listAllVolumes(tx, service).filter((name) => hasBackups || !held.has(name));
     if (volumes.length === 0) continue;
     for (const name of volumes) held.add(name);
-    const restore = { id: ids(), serviceId: service.id, heldVolumes: volumes };
+    const ownDataIds = volumes.flatMap((name) => ownIds.get(name) ?? []);
+    const restore = { id: ids(), serviceId: service.id, heldVolumes: volumes, ownDataIds };
     const record = { ...newRestore, ...restore, isRecovery: true, isIncomplete: true };
     putRecord(tx, restoreRecords, service.spec.annotations.name, record);
   }

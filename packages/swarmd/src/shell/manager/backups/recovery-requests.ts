@@ -19,9 +19,8 @@ import {
   describeKeeping,
   describeReplacement,
   findReplacedDirectory,
-  listOtherDirectories,
   listPendingData,
-  listStandIns,
+  listUnknownFiles,
   type PendingData,
 } from "../../../core/backups/survivor-risks.ts";
 import type { ControlContext } from "../../../core/control/context.ts";
@@ -121,20 +120,18 @@ async function survey(
     const having = found.filter(({ id }) => !isKept(toCopyKey(name, id)));
     const kept = found.filter((node) => !having.includes(node));
     const identities = new Map(found.map((it) => [it, answers.get(it.id)?.identity ?? ""]));
-    const listOthers = (node: Node): readonly DirectoryRecord[] => [
-      ...listOtherDirectories(store.view(), data, node, identities.get(node)),
-      ...listStandIns(store.view(), data, node, identities),
-    ];
-    const others = having.flatMap(listOthers);
+    const unknown = listUnknownFiles(store.view(), data, identities);
+    const own = kept.filter((node) => !unknown.some((it) => it.node === node));
     const silent = nodes.filter(({ id }) => !answers.has(id));
+    const survivors = { having, replaced, silent, unknown };
     return {
       keptCopies: kept.map(({ id }) => toCopyKey(name, id)),
-      findings: backup
-        ? [
-            ...describeReplacement(data, { having, others, replaced, silent }, backup, wallNow()),
-            ...kept.flatMap(listOthers).map((it) => describeKeeping(data, it)),
-          ]
-        : [],
+      findings: [
+        ...(backup ? describeReplacement(data, survivors, backup, wallNow()) : []),
+        ...unknown
+          .filter(({ node }) => kept.includes(node))
+          .map((it) => describeKeeping(data, it, own, backup !== undefined)),
+      ],
     };
   });
   const all = await Promise.all(surveys);
