@@ -119,11 +119,12 @@ export const layers: readonly Layer[] = [
   component("log-search", "@swarmkit/proto"),
   component("agent", `${core}/log-search`),
   ...["allocator", "autoscale", "ca"].map((name) => component(name)),
-  component("control", `${core}/container`),
+  component("scheduler"),
+  // Admission asks the scheduler's filters whether a node could start a replacement.
+  component("control", `${core}/container`, `${core}/scheduler`),
   component("csi"),
   component("docker-api"),
   component("floating-ip", "@swarmkit/proto"),
-  component("scheduler"),
   // Checks the placement rules of the tasks that a returning node keeps.
   component("dispatcher", `${core}/floating-ip`, `${core}/log-search`, `${core}/scheduler`),
   component("endpoints"),

@@ -11,7 +11,7 @@ import type {
 } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import type { PathAnswer } from "../../../packages/spec/src/admission/index.ts";
-import { readIntent, reviewChanges } from "../../../packages/spec/src/admission/index.ts";
+import { reviewChanges } from "../../../packages/spec/src/admission/index.ts";
 import { ownerIdOf } from "../../../packages/spec/src/releases/index.ts";
 import type {
   ControlClient,
@@ -21,6 +21,7 @@ import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { fakeHost } from "../../../packages/swarmctl/src/testing/fake-host.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
+import { factsOf } from "../../../packages/swarmd/src/core/control/admission.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import {
   newIngressNetwork,
@@ -347,7 +348,7 @@ export class DeployWorld {
       PlanChanges: (request) =>
         unwrap(
           this.swarm.plan(request.changes, request.serviceIds, {
-            intent: readIntent(request),
+            ...factsOf(request, undefined),
             ...this.#facts,
           }),
         ),
@@ -374,7 +375,7 @@ export class DeployWorld {
       return refusal === undefined ? [] : [{ ...refusal, index }];
     });
     const findings = reviewChanges(this.view, changes, {
-      intent: readIntent(request),
+      ...factsOf(request, undefined),
       ...this.#facts,
     });
     return { refusals, findings, isReviewed: true };

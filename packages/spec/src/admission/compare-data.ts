@@ -8,7 +8,7 @@ import { hasProvedItself } from "../releases/proven.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
-import { findMissingFiles } from "./distant-data.ts";
+import { findBlockedReplicas, findMissingFiles } from "./distant-data.ts";
 import { findHiddenFiles } from "./hidden-files.ts";
 import { findLostData } from "./lost-data.ts";
 import { findPartedServices } from "./parted-services.ts";
@@ -34,7 +34,11 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     // A staged version's hook may have written data too.
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
     if (isProtected)
-      lost.push(...findUnproven(change, proposal), ...findHiddenFiles(change, proposal));
+      lost.push(
+        ...findUnproven(change, proposal),
+        ...findHiddenFiles(change, proposal),
+        ...findBlockedReplicas(running ?? change, proposal),
+      );
     const added = findAddedWriters(running ?? change, proposal);
     const distant = [findMissingFiles, findPartedServices, findVolumeBinds].flatMap((it) =>
       it(change, proposal),

@@ -1,9 +1,9 @@
-// Finds the new mounts that would stop a replica for good: its data keeps it on one node, and their files are on another.
+// Finds the changes that would stop a replica for good: its data keeps it on one node, which lacks a new mount's files or
+// could not start the new task.
 
 import type { Mount, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isEqual } from "../equal.ts";
-import { isWanted } from "../liveness.ts";
 import {
   findHomeOf,
   fitsOnOneNode,
@@ -16,8 +16,10 @@ import {
 import { findNodeOf, isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { listSoleWriters } from "../local-data/path-peers.ts";
+import { adviseOnChoice } from "../local-data/path-users.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
+import { nameReason } from "../placement/reasons.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
@@ -31,17 +33,17 @@ import {
   storageOf,
   targetOf,
 } from "./mounted-data.ts";
-import { listProposedBindings, type OwnedData } from "./owned-data.ts";
+import { listOwned, listProposedBindings, listRead, type OwnedData } from "./owned-data.ts";
 import { listLike, listPredecessors } from "./predecessors.ts";
 import {
   type AdmissionFacts,
   type AdmittedChange,
+  type Obstacle,
   type PathAnswer,
   Proposal,
   type ProposedService,
 } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
-import { replacesTasks } from "./task-rules.ts";
 
 /** Paths times nodes, for one request's new paths, and again for its covered ones. Beyond the limit, a node counts as silent. */
 const questionsMax = 5000;
@@ -220,14 +222,8 @@ export function findDistantData(
 ): readonly DataChange[] {
   const { after, name } = change;
   const added = listNewMounts(proposal.state, service.spec, after);
-  const kept = mountsOf(after).map(storageOf);
-  const tied = owned.flatMap(({ binding, mount: own, slot }) => {
-    const node = binding?.place?.isRequired && kept.includes(storageOf(own)) && binding.node;
-    if (!node || isOnShare(binding.directory)) return [];
-    return proposal.eligibleNodes(after).has(node) ? { node, own, slot } : [];
-  });
-  const paused = replacesTasks(change) ? findPausedReplicas(service, tied, proposal) : [];
-  const stranded = added.flatMap((mount) => {
+  const tied = listTies(owned, after, proposal);
+  return added.flatMap((mount) => {
     const path = hostPathOf(mount);
     const risk = {
       kind: "drop",
@@ -261,7 +257,6 @@ export function findDistantData(
       remedy: "first bring them together with 'swarmctl service move', or use a network share",
     };
   });
-  return [...paused, ...stranded];
 }
 
 /** A stack's home keeps a replica on its node even without data. The home's own paths are on no other node. */
@@ -276,38 +271,62 @@ function listHomeTies(
   return node && proposal.eligibleNodes(spec).has(node) ? [{ node, slot: 1 }] : [];
 }
 
-export function stopsOnPausedNode(change: ProposedService, { state }: Proposal): boolean {
-  if (!replacesTasks(change)) return false;
-  return state
-    .find("task", { by: "service", serviceId: change.before?.id ?? "" })
-    .some((it) => isWanted(it) && state.get("node", it.nodeId)?.spec.availability === "PAUSE");
-}
-
-/** A paused node keeps its tasks, but would not start their replacements. */
-function findPausedReplicas(
-  { id: serviceId, spec }: Service,
-  tied: readonly { readonly node: Node; readonly own: Mount; readonly slot: number }[],
-  { state }: Proposal,
+/** An update stops a replica first, even if the node with its data could not start the replacement. */
+export function findBlockedReplicas(
+  { after, before, name }: ProposedService,
+  proposal: Proposal,
 ): readonly DataChange[] {
-  const isRunning = (slot: number): boolean =>
-    state
-      .find("task", { by: "slot", serviceId, slot })
-      .some((it) => isWanted(it) && it.status.state === "RUNNING");
-  const first = tied.find(
-    ({ node, slot }) => node.spec.availability === "PAUSE" && isRunning(slot),
-  );
-  if (first === undefined) return [];
-  const { node, own, slot } = first;
-  return [
-    {
+  if (!before?.spec.replicated || !after.replicated) return [];
+  if (isEqual([before.spec.task, before.spec.endpoint], [after.task, after.endpoint])) return [];
+  const obstacles = proposal.facts.findObstacles?.(before, after, proposal) ?? [];
+  if (obstacles.length === 0) return [];
+  const data = [...listOwned(proposal, before), ...listRead(proposal, before)];
+  const tied = listTies(data, after, proposal);
+  return obstacles.flatMap((obstacle) => {
+    const tie = tied.find(({ node }) => node.id === obstacle.nodeId);
+    if (tie === undefined) return [];
+    const [key, host] = [`${name}.${obstacle.slot}`, nodeName(tie.node)];
+    const isPaused = obstacle.code === "unavailable";
+    const leave = hostPathOf(tie.own)
+      ? adviseOnChoice(tie.name, "NODE")
+      : `run '${formatShellLine(["swarmctl", "service", "move", key, "NODE"])}'`;
+    return {
       kind: "drop",
       code: "dropped-volume",
-      place: targetOf(own),
-      reason: `${spec.annotations.name}.${slot} would stay stopped: its data keeps it on ${nodeName(node)}, which is paused`,
-      remedy: `first run '${formatShellLine(["swarmctl", "node", "activate", nodeName(node)])}'`,
+      place: targetOf(tie.own),
+      reason: `${key} would stay stopped: its data keeps it on ${host}, which ${isPaused ? "is paused" : `could not start the new task (${describeObstacle(obstacle)})`}`,
+      remedy: isPaused
+        ? `first run '${formatShellLine(["swarmctl", "node", "activate", host])}'`
+        : `ask only for what ${host} can provide, or first ${leave}`,
       isOnlyRisk: true,
-    },
-  ];
+    };
+  });
+}
+
+function describeObstacle({ code, diagnosis }: Obstacle): string {
+  return [nameReason(code), diagnosis].filter(Boolean).join(": a node ");
+}
+
+interface Tie {
+  /** The volume or path. */
+  readonly name: string;
+  readonly node: Node;
+  readonly own: Mount;
+  readonly slot: number;
+}
+
+/** Returns the data that the spec keeps, and for whose node its replica would wait. */
+function listTies(
+  owned: readonly OwnedData[],
+  spec: ServiceSpec,
+  proposal: Proposal,
+): readonly Tie[] {
+  const kept = mountsOf(spec).map(storageOf);
+  return owned.flatMap(({ binding, isEmpty, mount: own, slot }) => {
+    const node = binding?.place?.isRequired && kept.includes(storageOf(own)) && binding.node;
+    if (!node || isEmpty || isOnShare(binding.directory)) return [];
+    return proposal.eligibleNodes(spec).has(node) ? { name: binding.name, node, own, slot } : [];
+  });
 }
 
 /** Whether all replicas must write to one node's copy. */

@@ -16,8 +16,11 @@ export {
   type AdmissionFacts,
   type AdmittedChange,
   type AdmittedRpc,
+  type FindObstacles,
   findProposedHome,
+  type Obstacle,
   type PathAnswer,
+  type Proposal,
   toAdmittedChange,
 } from "./proposal.ts";
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";

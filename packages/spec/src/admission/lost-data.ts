@@ -29,7 +29,7 @@ import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import { judgeConfiguration } from "./configuration-files.ts";
-import { findDistantData, stopsOnPausedNode } from "./distant-data.ts";
+import { findDistantData } from "./distant-data.ts";
 import { findEmptyStarts } from "./empty-starts.ts";
 import {
   explainAnonymousLoss,
@@ -99,8 +99,7 @@ function compareWith(
       .some((it) => createdAt(it) > createdAt(service));
   const mayLose = before === undefined || mayLoseData(service.spec, after);
   const server = compareServers(service, after, proposal);
-  const isCompared =
-    mayLose || server || maySplit(service.spec, after) || stopsOnPausedNode(change, proposal);
+  const isCompared = mayLose || server || maySplit(service.spec, after);
   const owned = isCompared ? listOwned(proposal, service).filter((it) => !isTaken(it)) : [];
   const losses = (mayLose ? owned : []).flatMap((it) => {
     const loss = findLoss(service, it, change, proposal);
@@ -112,14 +111,13 @@ function compareWith(
         : loss;
     return judgeConfiguration(judged, it, after);
   });
-  const filled = owned.filter(({ isEmpty }) => !isEmpty);
   const found = [
     ...losses,
     ...(mayLose && !isGone ? findUnreachableReads(service, after, proposal) : []),
     ...findEmptyReplicas(service, owned, change, proposal.state),
     ...(server ? findMovedServer(service, owned, after, server) : []),
     ...findLeftCopies(service, change, proposal),
-    ...findDistantData(service, filled, change, proposal),
+    ...findDistantData(service, owned, change, proposal),
   ];
   // Docker's users remove a service in order to start afresh.
   return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;

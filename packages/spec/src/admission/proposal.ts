@@ -25,6 +25,7 @@ import { meetsConstraints, NodeSelector } from "../constraint.ts";
 import { withKeptMounts } from "../local-data/anonymous-volumes.ts";
 import { findHomeOf, homeRecords } from "../local-data/directories.ts";
 import { hasMarkedMounts } from "../local-data/kept-mounts.ts";
+import type { ReasonCode } from "../placement/reasons.ts";
 import type { FileReference } from "../pods/file-targets.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -65,6 +66,22 @@ export interface AdmissionFacts {
   readonly skipsWarnings?: boolean;
   /** The effect on tasks, which takes too long to compute for every write. */
   readonly tasks?: readonly PlannedTask[] | undefined;
+  /** The scheduler's judgment, which only a leader has. */
+  readonly findObstacles?: FindObstacles | undefined;
+}
+
+/** Returns the nodes on which the spec stops a task of the service, and which could not start its replacement. */
+export type FindObstacles = (
+  service: Service,
+  spec: ServiceSpec,
+  proposal: Proposal,
+) => readonly Obstacle[];
+
+export interface Obstacle {
+  readonly nodeId: string;
+  readonly slot: number;
+  readonly code: ReasonCode;
+  readonly diagnosis: string;
 }
 
 export interface PathAnswer {

@@ -144,6 +144,10 @@ export function formatReason({ code, details, networks = [], nodeCount }: Reason
   return counted.length === 0 ? headline : `${headline}: ${counted.join(", ")}`;
 }
 
+export function nameReason(code: ReasonCode): string {
+  return reasons[code].words;
+}
+
 export function joinReasons(texts: readonly string[]): string {
   return texts.join("; ");
 }

@@ -28,6 +28,7 @@ import { type Outcome, type Refusal, refuseWith, succeed } from "../lib/outcome.
 import type { Principal } from "../model/principal.ts";
 import { confirmCopies } from "../records/directories.ts";
 import { recordWarning } from "../records/warnings.ts";
+import { findReplacementObstacles } from "../scheduler/replacement-obstacles.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { RequestContext } from "./context.ts";
 
@@ -82,7 +83,11 @@ export function admit<Response extends Message>(
 
 export function factsOf(request: Message, principal: Principal | undefined): AdmissionFacts {
   const isConfined = principal?.kind === "user" && principal.role === "deployer";
-  return { intent: readIntent(request), stacks: isConfined ? principal.stacks : undefined };
+  return {
+    intent: readIntent(request),
+    stacks: isConfined ? principal.stacks : undefined,
+    findObstacles: findReplacementObstacles,
+  };
 }
 
 const asStep: ChangeIntent = toIntent({ isReviewed: true });

@@ -31,10 +31,21 @@ export function filtersFor(
   addresses: NodeAddresses,
   sharedNodeId?: string,
 ): readonly Filter[] {
+  const filters = [
+    isGatewayTask(task) ? upFilter : readyFilter,
+    ...nodeFilters(task, sharedNodeId),
+    volumeFilter(task, volumes),
+    addressFilter(task, addresses),
+    copyFilter(task),
+  ];
+  return filters.filter((filter) => filter !== undefined);
+}
+
+/** Returns the filters that compare the task's spec with a node and its tasks. */
+export function nodeFilters(task: Task, sharedNodeId?: string): readonly Filter[] {
   const unlessShared = (filter: Filter | undefined): Filter | undefined =>
     filter && { ...filter, passes: (node) => node.id === sharedNodeId || filter.passes(node) };
   const filters = [
-    isGatewayTask(task) ? upFilter : readyFilter,
     borrowingFilter(task),
     pluginFilter(task),
     lanFilter(task),
@@ -42,9 +53,6 @@ export function filtersFor(
     platformFilter(task),
     unlessShared(hostPortFilter(task)),
     unlessShared(maxReplicasFilter(task)),
-    volumeFilter(task, volumes),
-    addressFilter(task, addresses),
-    copyFilter(task),
   ];
   return filters.filter((filter) => filter !== undefined);
 }

@@ -1,0 +1,87 @@
+// An update does not stop a replica unasked if the node with its data could not start the new task.
+
+import { expect, test } from "vitest";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const risk = "--accept-risk drop:db:/a";
+
+/** Each node has 8 GiB. On the node with the data, db reserves 3 and another service 2, and a host port. */
+async function start(mount = "data:/a") {
+  const world = new AnonymousWorld();
+  world.swarm.write((tx) => {
+    const resources = { nanoCpus: 4e9, memoryBytes: 8 * 2 ** 30, generic: [] };
+    for (const node of tx.find("node", { by: "all" }))
+      tx.update("node", { ...node, description: { ...node.description, resources } });
+    return succeed(undefined);
+  });
+  const create = `service create --name db --volume ${mount} --reserve-memory 3g`;
+  await world.ctl("cluster update --defaults safe", `${create} --publish ${hostPort(81)} box`);
+  world.write("row");
+  await world.wait(3000);
+  const [{ host }] = world.list();
+  const fill = `--constraint node.hostname==${host} --reserve-memory 2g --publish ${hostPort(80)}`;
+  await world.ctl(`service create --name fill ${fill} other`);
+  return { host, world };
+}
+
+function hostPort(port: number): string {
+  return `mode=host,published=${port},target=${port}`;
+}
+
+test.each([
+  ["--reserve-memory 7g", "insufficient resources"],
+  ["--reserve-cpu 5", "insufficient resources"],
+  ["--generic-resource-add gpu=1", "gpu=1"],
+  [`--publish-add ${hostPort(80)}`, "port already in use"],
+  ["--mount-add type=volume,source=far,target=/b,volume-driver=absent", "volume driver absent"],
+])("%s needs consent", async (flag, reason) => {
+  const { host, world } = await start();
+  const { taskIds } = world;
+  const { exitCode, stderr } = await world.run({ line: `service update -d db ${flag}` });
+  expect(stderr).toContain(`db.1 would stay stopped: its data keeps it on ${host}`);
+  expect(stderr).toContain(reason);
+  expect(stderr).toContain(risk);
+  await world.wait(3000);
+  expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+});
+
+test("a replica may take the room and the port that its old task frees", async () => {
+  const { world } = await start();
+  const files = world.read();
+  await world.ctl("service update db --reserve-memory 6g", "service update db --force");
+  expect(world.read()).toEqual(expect.arrayContaining(files));
+});
+
+test("the advice works", async () => {
+  const { host, world } = await start();
+  const update = "service update db --reserve-memory 7g";
+  expect((await world.run({ line: update })).stderr).toContain("swarmctl service move db.1 NODE");
+  await world.ctl(`service move db.1 ${host === "h1" ? "h2" : "h1"}`, update);
+});
+
+test("a replica that already waits needs no further consent", async () => {
+  const { world } = await start();
+  await world.ctl(`${risk} service update -d db --reserve-memory 7g`);
+  await world.wait(30_000);
+  await world.ctl("service update -d db --env-add A=1", "service update db --reserve-memory 1g");
+});
+
+test.each([
+  ["7g", "1g", 0],
+  ["5g", "4g", 1],
+])("a deployment of %s, and %s for a neighbor, exits with %i", async (own, other, exitCode) => {
+  const { host, world } = await start();
+  await world.ctl("service rm db fill");
+  const placement = { constraints: [`node.hostname==${host}`] };
+  const deploy = (memory: string) => ({ placement, resources: { reservations: { memory } } });
+  const stack = (own: string, other: string) => ({
+    db: { image: "box", volumes: ["data:/a"], deploy: deploy(own) },
+    web: { image: "other", deploy: deploy(other) },
+  });
+  await world.deploy(stack("3g", "3g"));
+  world.list()[0].node.write("shop_data", { row: "1" });
+  await world.wait(3000);
+  const result = await world.attempt(stack(own, other));
+  expect(result.exitCode, result.stderr).toBe(exitCode);
+});
