@@ -1,6 +1,7 @@
 // Jobs and global services have no slots, but their data is protected like that of a replica.
 
 import { expect, test } from "vitest";
+import { toArchive } from "../node/memory-programs.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const job = { mode: "replicated-job" };
@@ -106,4 +107,30 @@ test("removing a node's label warns about the data of the global task that it st
     db: named({ ...global, placement: { constraints: ["node.labels.db==1"] } }),
   });
   expect(await world.ctl("node update h1 --label-rm db")).toContain("its data in volume shop_data");
+});
+
+test.each([
+  [job, "data"],
+  [cron, "data"],
+  [job, "/srv/data"],
+  [cron, "/srv/data"],
+])("the advice brings the data of %j in %s to another node", async (mode, source) => {
+  const db = (more: object) => ({ ...named({ ...mode, ...more }), volumes: [`${source}:/a`] });
+  const { starts, world } = await start(db({}));
+  const { stderr } = await world.attempt({ db: db(on("h3")) });
+  const [from, , to] = world.hosts;
+  if (source !== "data") to.node.write(source, from.node.read(source));
+  const files = { "data.tar": toArchive({ row: "h1" }) };
+  const commands = [...stderr.matchAll(/'swarmctl ([^']*)'/g)];
+  expect(commands.length, stderr).toBeGreaterThan(0);
+  for (const [, command] of commands) {
+    const line = command.replace("NODE", "h3").replace(/\S+\.tar/, "/shop/$&");
+    const result = await world.run({ line, ...(line.includes("import") && { files }) });
+    expect(result.exitCode, `${line}: ${result.stderr}`).toBe(0);
+    await world.wait(1000);
+  }
+  expect(to.node.read(source === "data" ? "shop_data" : source)).toEqual({ row: "h1" });
+  await world.deploy({ db: db(on("h3")) });
+  await world.wait(70_000);
+  expect(starts.at(-1)).toBe("h3");
 });

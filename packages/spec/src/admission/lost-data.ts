@@ -15,13 +15,14 @@ import { isKeptMount, pathKeyOf } from "../local-data/kept-mounts.ts";
 import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
-import { adviseOnChoice } from "../local-data/path-users.ts";
+import { adviseOnChoice, adviseOnJobData } from "../local-data/path-users.ts";
 import { protectsPlace, roleOf } from "../local-data/protection.ts";
 import { listSlotRecords, listSlots } from "../local-data/slot-locator.ts";
 import { meantBy } from "../local-data/volume-index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listMembers, splitMark } from "../pods/members.ts";
 import { programOf } from "../pods/writers.ts";
+import { isCronJob } from "../policies/cron-policies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -394,10 +395,10 @@ function findOutOfReach(
   if (!node || isGlobal(spec) || proposal.eligibleNodes(spec).has(node)) return undefined;
   if (!proposal.wasEligible(service, node)) return undefined;
   if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
-  if (isJob(spec))
+  if (isJob(spec) || isCronJob(spec))
     return {
       reason: `job ${spec.annotations.name} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
-      remedy: `allow that node, or first ${binding.kind === "path" ? "copy the directory to the new one" : "allow both, and drain it with --move-volumes"}`,
+      remedy: `allow both nodes first, and ${adviseOnJobData(binding)}; then change the constraints`,
     };
   const key = `${service.spec.annotations.name}.${slot}`;
   const isOwnPath = binding.kind === "path" && !isOnShare(binding.directory);

@@ -159,3 +159,14 @@ export function adviseOnChoice(path: string, hostname: string): string {
   const choose = formatShellLine(["swarmctl", "volume", "choose", path, "--node", hostname]);
   return `scale the services that write to ${path} to 0, copy it to ${hostname}, run '${choose}', and scale them up again`;
 }
+
+/** A job has no replica to move or to scale, and writes nothing between its runs. */
+export function adviseOnJobData({ kind, name }: Pick<Binding, "kind" | "name">): string {
+  const quote = (...words: readonly string[]): string =>
+    `'${formatShellLine(["swarmctl", "volume", ...words])}'`;
+  const copy =
+    kind === "path"
+      ? `copy ${name} to NODE, and run`
+      : `run ${quote("export", name, "--output", "data.tar")}, ${quote("import", name, "data.tar", "--node", "NODE", "--replace")} and`;
+  return `between two runs, ${copy} ${quote("choose", name, "--node", "NODE")}`;
+}

@@ -12,6 +12,7 @@ import {
 } from "@swarmkit/spec/local-data";
 import { findMoveGroup, lostSourceErrors } from "@swarmkit/spec/local-data-operations";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
@@ -118,9 +119,10 @@ async function findSlot(
   const [, name = wanted, number] = /^(.+)\.(\d+)$/.exec(wanted) ?? [];
   const { id: serviceId, spec } = await findService(context, name);
   const what = `cannot move ${wanted}`;
-  if (spec.replicated === undefined) {
+  if (spec.replicated === undefined || isCronJob(spec)) {
     const remedy = "use placement constraints to choose its nodes";
-    throw new CliError("failed", { what, why: "the service is not replicated", remedy });
+    const why = isCronJob(spec) ? "a cron job has no replicas" : "the service is not replicated";
+    throw new CliError(isCronJob(spec) && number ? "not-found" : "failed", { what, why, remedy });
   }
   const { tasks } = await context.client.call("ListTasks", {
     filters: { serviceIds: [serviceId] },

@@ -2,7 +2,7 @@
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
 
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { isCurrent, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   bindingsOf,
   findSlotNodeId,
@@ -98,7 +98,7 @@ function recordTask(store: Batch, service: Service, task: Task): void {
     !hadNoContainer(store, service, task);
   if (
     hasDirectories &&
-    (isGlobal(service.spec) || !(isOutdated(store, task) || isLeftBehind(store, task)))
+    (isGlobal(service.spec) || !(isOutdated(store, task) || isLeftBehind(store, service, task)))
   )
     store.update((transaction) => recordDirectories(transaction, expanded, nodeId));
   if (!tracksSlots(store, findVersionFor(store, service, task).spec)) return;
@@ -122,8 +122,9 @@ function hasMounts({ task }: ServiceSpec): boolean {
 }
 
 /** A restore moves a slot's directories before a task has started on them, and a late report of the old task must not undo that. */
-function isLeftBehind(store: Batch, task: Task): boolean {
-  if (isWanted(task)) return false;
+function isLeftBehind(store: Batch, { spec }: Service, task: Task): boolean {
+  // A job's finished task stays wanted, and must not undo a choice either.
+  if (protectsData(store, spec) ? isCurrent(task) : isWanted(task)) return false;
   return bindingsOf(store, task).some(
     ({ directory }) => directory?.isWritable && directory.nodeId !== task.nodeId,
   );
