@@ -134,3 +134,26 @@ test.each([
   await world.wait(70_000);
   expect(starts.at(-1)).toBe("h3");
 });
+
+test("overlapping runs are further writers, which need consent once", async () => {
+  const { world } = await start(named(cron));
+  const line = "service update -d shop_db --cron-overlap allow";
+  const { exitCode, stderr } = await world.run({ line });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("share:shop_db:/a")]);
+  await world.ctl(`${line} --accept-risk share:shop_db:/a`, `${line} --env-add A=1`);
+});
+
+test.each([
+  ["--volume other:/a", 1],
+  ["--volume other-{{.Task.Slot}}:/a", 1],
+  ["--volume /srv/other:/a", 1],
+  ["--volume other:/a:ro", 0],
+  ["--mount type=volume,target=/a", 0],
+  ["--volume other:/a --label swarmkit.ts.mounts=/a=shared", 0],
+  ["--volume other:/a --protect-data=false", 0],
+])("a new cron job with overlapping runs and %s exits with %i", async (flags, exitCode) => {
+  const { world } = await start(named(cron));
+  const line = `service create -d --name tick --cron @daily --cron-overlap allow ${flags} box`;
+  const result = await world.run({ line });
+  expect(result.exitCode, result.stderr).toBe(exitCode);
+});

@@ -102,7 +102,7 @@ function isScratch(spec: ServiceSpec, mount: Mount): boolean {
   return roleOf(spec, mount) === "scratch";
 }
 
-function listUnshared(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
+export function listUnshared(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
   return listWritable(spec, proposal).filter((it) => !isScratch(spec, it));
 }
 
@@ -110,7 +110,7 @@ function listWritten(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
   return isRun(spec) ? [] : listUnshared(spec, proposal);
 }
 
-function adviseSharing(mount: Mount): string {
+export function adviseSharing(mount: Mount): string {
   return `if the program is made for that, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=shared`;
 }
 

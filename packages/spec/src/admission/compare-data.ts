@@ -11,6 +11,7 @@ import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findBlockedReplicas, findMissingFiles } from "./distant-data.ts";
 import { findHiddenFiles } from "./hidden-files.ts";
 import { findLostData } from "./lost-data.ts";
+import { findOverlappingRuns } from "./overlapping-runs.ts";
 import { findPartedServices } from "./parted-services.ts";
 import { listPredecessors } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
@@ -39,7 +40,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
         ...findHiddenFiles(change, proposal),
         ...findBlockedReplicas(running ?? change, proposal),
       );
-    const added = findAddedWriters(running ?? change, proposal);
+    const added = [findAddedWriters, findOverlappingRuns].flatMap((it) =>
+      it(running ?? change, proposal),
+    );
     const distant = [findMissingFiles, findPartedServices, findVolumeBinds].flatMap((it) =>
       it(change, proposal),
     );
