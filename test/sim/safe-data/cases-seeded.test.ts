@@ -93,6 +93,11 @@ test.each([
     831971,
     "wait 1; safe; file accept db /a=anonymous /b=anonymous method=dump; flags accept solo /a=own roles=/a=shared; file accept db /c=own; flags no solo roles=/b=shared; ctl no service move solo.1 h1",
   ],
+  [
+    "a removed service's second slot does not hide an old copy at its successor's path",
+    841721,
+    "wait 1; safe; file accept db /a=/srv/files/sub; file accept web /a=own /b=/mnt/share/files image=store; file accept db /a=./media replicas=2 host=h1; grpc web hook=ok image=store; flags accept web /a=/srv/files/sub; file yes db remove; file accept db /a=/srv/files/sub roles=/a=shared",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

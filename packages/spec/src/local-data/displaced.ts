@@ -152,10 +152,10 @@ function listUnmountings(state: SwarmState, name: string, nodeId: string): reado
   return own.length > 0 ? own : all;
 }
 
-/** A slot that has no node yet may come to any copy. A reader's path counts as local until its node says otherwise. */
+/** A slot that has no node yet may come to any copy, unless it has been scaled away. A reader's path counts as local until its node says otherwise. */
 function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: string): boolean {
   if (!mountsData(mounting, data)) return false;
-  const { user } = mounting;
+  const { service, user } = mounting;
   const copy = copyOn(state, data, nodeId);
   if (user.slot === 0) {
     const node = state.get("node", nodeId);
@@ -170,7 +170,7 @@ function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: strin
   const dataNode = state.get("node", dataNodeId ?? "");
   const isExcluded = dataNode !== undefined && !meetsConstraints(user.spec, dataNode);
   const own = (isExcluded && running) || (dataNodeId ?? running);
-  if (!own) return true;
+  if (!own) return !service.spec.replicated || listSlots(state, service).includes(slot);
   if (!mounting.isWritable) return own === nodeId || copy.site === sharedSite;
   return overlaps(copyOn(state, mounting, own), copy);
 }
