@@ -98,6 +98,11 @@ test.each([
     841721,
     "wait 1; safe; file accept db /a=/srv/files/sub; file accept web /a=own /b=/mnt/share/files image=store; file accept db /a=./media replicas=2 host=h1; grpc web hook=ok image=store; flags accept web /a=/srv/files/sub; file yes db remove; file accept db /a=/srv/files/sub roles=/a=shared",
   ],
+  [
+    "a waiting task does not start on answers from before another writer's first files",
+    103,
+    "wait 1; safe; file accept db /c=/mnt/share/files image=store method=dump; file accept web /c=/srv/files/sub image=store method=pause; file accept db remove; file accept db /a=/srv/files/sub /b=part; writing flags accept web /c=own",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

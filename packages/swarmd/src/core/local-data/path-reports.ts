@@ -2,16 +2,17 @@
 
 import type { ReportCopiesRequest, Resource } from "@swarmkit/proto/types";
 import { isEqual } from "@swarmkit/spec";
-import { protectsData, toPathPrefix } from "@swarmkit/spec/data-model";
+import { protectsData, surveyRecords, toPathPrefix } from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
   isBelowMount,
   isOtherDirectory,
+  isWithin,
   localIdentityPrefix,
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
-import { changeRecord } from "../records/records.ts";
+import { changeRecord, listRecords } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export type PathReport = Pick<
@@ -32,6 +33,7 @@ export function recordReportedPaths(
 ): boolean {
   const { directories, empty, exports, localPaths, mountPoints } = report;
   const emptyPaths = new Set(empty);
+  const filledPaths: string[] = [];
   const changes = Object.keys({ ...directories, ...localPaths }).flatMap((path) => {
     const resources = groupByNode(findResources(tx, directoryRecords, toPathPrefix(path))).get(
       nodeId,
@@ -60,12 +62,28 @@ export function recordReportedPaths(
         localOn: localPaths[path] ? old.hostname : "",
       };
       if (isEqual({ ...old, ...reported }, old)) return [];
+      if (isLocal && old.identity === "") filledPaths.push(path);
       return { key: keyOf(directoryRecords, resource), ...reported };
     });
   });
-  for (const { key, ...reported } of changes.slice(0, countMax))
+  const outdated = listOutdatedSurveys(tx, nodeId, filledPaths).slice(0, countMax);
+  for (const key of outdated) changeRecord(tx, surveyRecords, key, { isCurrent: false });
+  for (const { key, ...reported } of changes.slice(0, countMax - outdated.length))
     changeRecord(tx, directoryRecords, key, reported);
   return changes.length > 0;
+}
+
+/** The writer of a node's first files may unmount them at once, and a waiting task would then start on the earlier answers. */
+function listOutdatedSurveys(
+  view: ReadView,
+  nodeId: string,
+  filledPaths: readonly string[],
+): readonly string[] {
+  if (filledPaths.length === 0) return [];
+  return [...listRecords(view, surveyRecords)]
+    .filter(([, it]) => it.isCurrent && it.empty.includes(nodeId))
+    .filter(([, { path }]) => filledPaths.some((it) => isWithin(it, path) || isWithin(path, it)))
+    .map(([key]) => key);
 }
 
 /** A local file is configuration, which any checkout may bring, only if it is mounted read-only. */

@@ -81,7 +81,9 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
       );
     }
     return [...needed].flatMap(([key, job]) => {
-      if (this.#dueAt.has(key) && (this.#dueAt.get(key) ?? Infinity) > now) return [];
+      const dueAt = this.#dueAt.get(key);
+      const isWaiting = dueAt === undefined || (dueAt > now && job.survey?.isCurrent);
+      if (this.#dueAt.has(key) && isWaiting) return [];
       this.#dueAt.set(key, undefined);
       return job;
     });
