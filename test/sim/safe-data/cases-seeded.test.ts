@@ -103,6 +103,11 @@ test.each([
     103,
     "wait 1; safe; file accept db /c=/mnt/share/files image=store method=dump; file accept web /c=/srv/files/sub image=store method=pause; file accept db remove; file accept db /a=/srv/files/sub /b=part; writing flags accept web /c=own",
   ],
+  [
+    "a hook does not start on an empty directory in place of a new path's files",
+    851974,
+    "wait 1; safe; file accept db /c=./media method=pause; flags accept solo /c=/mnt/share/files roles=/a=shared; writing flags accept solo /c=/mnt/share/files; flags accept solo hook=fail /b=./media",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -1,8 +1,8 @@
 // Creates and finds the runs of cron jobs and pre-deploy hooks.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
-import { findDataNode, findSlotNodeId, protectsPlace } from "@swarmkit/spec/data-model";
-import { fitsOnOneNode } from "@swarmkit/spec/directories";
+import { bindingsOf, findDataNode, findSlotNodeId, protectsPlace } from "@swarmkit/spec/data-model";
+import { fitsOnOneNode, isDataPath } from "@swarmkit/spec/directories";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import { isPod, listMembers } from "@swarmkit/spec/pods";
 import {
@@ -52,7 +52,18 @@ export function findHookNode(view: ReadView, owner: Service): string | undefined
   const [{ spec }] = listMembers(owner.spec.task);
   const hasMarkers = listVolumeMounts({ ...slotOfService(owner, 1), spec }).length > 0;
   const isFree = isPod(owner.spec.task) && spec.container?.mounts.length === 0;
-  return hasMarkers || isFree ? undefined : findSlotNodeId(view, owner, 1);
+  return hasMarkers || isFree || hasNewPath(view, owner)
+    ? undefined
+    : findSlotNodeId(view, owner, 1);
+}
+
+/** The nodes are asked about a path only if the task has a choice. Only the slot's node is known to have a template's files. */
+function hasNewPath(view: ReadView, owner: Service): boolean {
+  if (!protectsPlace(view, owner.spec)) return false;
+  const paths = bindingsOf(view, slotOfService(owner, 1)).filter(
+    ({ kind, role }) => kind === "path" && role !== "scratch",
+  );
+  return paths.every(({ name }) => isDataPath(name)) && paths.some(({ directory }) => !directory);
 }
 
 /** What a hook writes to a new image's volume ties the first replica to the hook's node, which another one may fill. */
