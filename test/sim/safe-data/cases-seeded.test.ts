@@ -108,6 +108,11 @@ test.each([
     851974,
     "wait 1; safe; file accept db /c=./media method=pause; flags accept solo /c=/mnt/share/files roles=/a=shared; writing flags accept solo /c=/mnt/share/files; flags accept solo hook=fail /b=./media",
   ],
+  [
+    "a restore reports the paused update of a canary that was to be scaled away",
+    860186,
+    "wait 1; safe; file accept web /a=spare image=store; file yes web replicas=0; flags yes web /c=part; docker web replicas=1; wait 6; file accept web canary=1 image=store; crash web; backup web; restore accept web first",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

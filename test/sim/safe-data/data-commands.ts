@@ -69,6 +69,8 @@ export class DataCommands {
     const isDue =
       this.#isCalm() &&
       this.#isSettled(service) &&
+      // Such a service counts as settled if its held version has no replicas, but the command reports the pause.
+      world.findService(service)?.updateStatus?.state !== "PAUSED" &&
       [undefined, this.#findLoader(service)].includes(backup.loader) &&
       backup.sights.length > 0 &&
       backup.sights.every(isMounted);
