@@ -222,4 +222,14 @@ test("the choice of a scaled-away replica's copy is refused, since it would chan
   const [own, other] = host() === from ? [from, to] : [host(), from];
   await refuse(`volume choose shop_own --node ${other.name}`, "keep their own");
   await succeed(`volume choose shop_own --node ${own.name}`);
+  await succeed("service scale shop_db=0");
+  await refuse(`volume choose shop_own --node ${other.name}`, "keep their own");
+});
+
+test("the choice among a global service's copies is refused too", async () => {
+  const { refuse, succeed, world } = await start("own");
+  await succeed(`${create} agent --mode global --volume each:/a box`);
+  await world.wait(15_000);
+  for (const { node } of world.hosts) node.write("each", { file: "1" });
+  await refuse("volume choose each --node h2 --force", "the tasks of agent keep their own");
 });

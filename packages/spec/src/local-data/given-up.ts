@@ -5,6 +5,7 @@ import { isNodeLost } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { parseJson } from "../records/json-fields.ts";
 import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
+import { isGlobal } from "../service-mode.ts";
 import { findResources, type SwarmState } from "../swarm-state.ts";
 import { compareTaskStates } from "../task-state.ts";
 import { type Binding, bindingsOf } from "./bindings.ts";
@@ -66,7 +67,7 @@ export function listGivenUpByChoice(
   });
 }
 
-/** Returns a service whose replicas would all stay on other copies, because each node has separate data under the name. */
+/** Returns a service with a task that would stay on another copy, because each node has separate data under the name. */
 export function findUnmovedService(
   state: SwarmState,
   name: string,
@@ -74,14 +75,21 @@ export function findUnmovedService(
 ): Service | undefined {
   const { givenUp, kept } = divideCopies(state, name, node.id);
   if (kept === undefined || givenUp.length > 0) return undefined;
-  const users = sharersOf(state, name).flatMap(({ service }) =>
-    listSlots(state, service)
+  const users = sharersOf(state, name).map(({ service }) => ({
+    service,
+    locations: listSlots(state, service)
       .flatMap((slot) => bindingsOf(state, slotOfService(service, slot)))
-      .flatMap(({ location }) => (location?.mount.name === name ? { location, service } : [])),
-  );
-  const staysElsewhere = ({ alternatives, current }: Location): boolean =>
-    alternatives.length === 0 && current.record.dataId !== kept.record.dataId;
-  return users.every((it) => staysElsewhere(it.location)) ? users[0]?.service : undefined;
+      .flatMap((it) => (it.name === name && it.location ? it.location : [])),
+  }));
+  const others = currentOf(state, name).filter((it) => it.record.dataId !== kept.record.dataId);
+  // A replica that waits for a choice gets one.
+  if (users.some(({ locations }) => locations.some((it) => it.alternatives.length > 0)))
+    return undefined;
+  return users.find(({ locations, service }) =>
+    isGlobal(service.spec)
+      ? others.some(({ record }) => record.serviceId === service.id)
+      : locations.some(({ current }) => current.record.dataId !== kept.record.dataId),
+  )?.service;
 }
 
 /** A service that has been removed, or has lost the mount, can return to its data, so its protection counts too. */

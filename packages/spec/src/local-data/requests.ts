@@ -186,9 +186,9 @@ function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: str
   }
   const unmoved = contents === "files" ? findUnmovedService(state, name, node) : undefined;
   if (unmoved !== undefined) {
-    const why = `each node has separate data in it, and the replicas of ${unmoved.spec.annotations.name} keep their own`;
+    const why = `each node has separate data in it, and the tasks of ${unmoved.spec.annotations.name} keep their own`;
     const remedy =
-      "to give a replica these files, save them with 'swarmctl volume export', stop the service, and run 'swarmctl volume import --replace' for the replica's node";
+      "to give a task these files, save them with 'swarmctl volume export', stop the service, and run 'swarmctl volume import --replace' for the task's node";
     return deny("copy-unusable", name, why, remedy);
   }
   const { kept, givenUp } = divideCopies(state, name, nodeId);

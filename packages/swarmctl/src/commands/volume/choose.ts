@@ -66,7 +66,7 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       const copy =
         kind === "path"
           ? "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'"
-          : "to take the current data there, run 'swarmctl service move SERVICE.SLOT NODE'";
+          : "to take the current data there, run 'swarmctl service move SERVICE.SLOT NODE', or for a job, export it to a new file between two runs, and import that with --replace";
       const first = doubt.cause === "unreachable" ? "bring that node back if you can" : copy;
       const remedy = `${first}; to continue with the chosen copy as it is, add --force`;
       throw new CliError("failed", { what, why: doubt.why, remedy });
