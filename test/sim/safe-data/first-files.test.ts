@@ -78,3 +78,25 @@ test.each([
   await world.wait(120_000);
   expect(world.hosts.some((it) => it !== first && it.listRunning().length > 0)).toBe(failsOver);
 });
+
+test("the advised choice between diverged copies needs no --force", async () => {
+  const scenario = new Scenario(1);
+  const { world } = scenario;
+  await scenario.do("safe");
+  await world.run({ line: "service create --name db --volume pg:/c box" });
+  await world.wait(6000);
+  const first = world.hosts.find((it) => it.listRunning().length > 0);
+  await world.do(`power-off ${first.name}`);
+  first.node.write("pg", { file: "first" });
+  await world.wait(120_000);
+  const second = world.hosts.find((it) => it !== first && it.listRunning().length > 0);
+  second.node.write("pg", { file: "second" });
+  await world.wait(20_000);
+  await world.do(`power-on ${first.name}`);
+  await world.wait(30_000);
+  expect((await world.run({ line: "status" })).stdout).toContain("volume choose pg --node NODE'");
+  const { exitCode, stderr } = await world.run({ line: `volume choose pg --node ${first.name}` });
+  expect(exitCode, stderr).toBe(0);
+  await world.wait(20_000);
+  expect(first.listRunning()).toHaveLength(1);
+});

@@ -45,7 +45,9 @@ export function listGivenUpByChoice(
   if (toData(name).kind === "path") return listPaths(state, findSpelling(state, name), node);
   if (!isProtectedVolume(state, name)) return [];
   const { givenUp, kept } = divideCopies(state, name, node.id);
-  const diverged = currentOf(state, name).flatMap((it) => (it.rivals.length ? withRivals(it) : []));
+  const diverged = currentOf(state, name)
+    .flatMap((it) => (it.rivals.length ? withRivals(it) : []))
+    .map(({ record }) => record.dataId);
   const locations = sharersOf(state, name).flatMap((it) => listLocations(state, it.service, name));
   const used = locations
     .filter(({ alternatives, isOwn }) => isOwn || alternatives.length === 0)
@@ -58,9 +60,9 @@ export function listGivenUpByChoice(
     // Replicas that have located the volume either use another copy, or wait for this choice.
     return locations.length === 0 && usedBy !== "";
   };
-  return givenUp.flatMap((current) => {
-    const { record } = current;
-    if (diverged.includes(current) || record.presence === "missing" || !isNeeded(record)) return [];
+  return givenUp.flatMap(({ record }) => {
+    if (diverged.includes(record.dataId) || record.presence === "missing" || !isNeeded(record))
+      return [];
     const source = findNodeOf(state, record);
     if (source?.id === node.id) return [];
     return { name, hostname: record.hostname, node: source, isUnused: isUnusedCopy(record) };
