@@ -140,7 +140,10 @@ test.each([
     "a removed service, which a global one reads",
     "safe",
     "",
-    ["service rm db", `${create} agent --mode global --volume shop_own:/a:ro other`],
+    [
+      "service rm db",
+      `${create} agent --mode global --volume shop_own:/a:ro --accept-risk split:agent:/a other`,
+    ],
   ],
   [
     "a removed service, which an unprotected one reads",
@@ -194,7 +197,7 @@ test.each([
     const scenario = new Scenario(1);
     const { world } = scenario;
     await scenario.do("safe");
-    const readers = `${create} web --replicas ${replicas} --volume shop_own:/a:ro other`;
+    const readers = `${create} web --replicas ${replicas} --volume shop_own:/a:ro${hosts.length > 1 ? " --accept-risk split:web:/a" : ""} other`;
     for (const line of [...lines, readers]) {
       if (line === "write") await scenario.do(line);
       else {

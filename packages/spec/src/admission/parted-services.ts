@@ -17,6 +17,7 @@ import { nodeName } from "../text/names.ts";
 import { describeSource, isOnHost, mountsOf, storageOf, targetOf } from "./mounted-data.ts";
 import { cachePerProposal, type Proposal, type ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
+import { findUnequalReads } from "./unequal-reads.ts";
 import { areApart, comparedServicesMax } from "./volume-rules.ts";
 
 export function findPartedServices(
@@ -26,6 +27,8 @@ export function findPartedServices(
   const { after } = change;
   return (isCompared(after) ? listLocalData(after) : []).flatMap((mount) => {
     const writers = listWriters(after, mount, proposal);
+    if (mount.readonly && writers.length === 0)
+      return findUnequalReads(change, mount, proposal) ?? [];
     const isNew = writers.length > 0 && isNewUse(change, mount, writers, proposal);
     const lack = isNew ? findLack(after, mount, writers, proposal) : undefined;
     return lack ?? findStrandedReader(change, mount, proposal) ?? [];
