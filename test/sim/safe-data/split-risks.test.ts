@@ -20,7 +20,7 @@ async function refusalOf(lines: readonly string[]): Promise<string> {
   const { world } = scenario;
   await scenario.do("safe");
   for (const line of lines.slice(0, -1)) {
-    if (line === "write") await scenario.do(line);
+    if (line === "write") await world.do(line);
     else if (line === "docker") world.hosts[0]?.node.write("own", { file: "1" });
     else {
       const { exitCode, stderr } = await world.run({ line });
@@ -75,4 +75,22 @@ test.each([
   ["a global update", [...one, reader(`${global} ${consent}`), "service update web -d --force"]],
 ])("a reader needs no consent for %s", async (_, lines) => {
   expect(await refusalOf(lines)).toBe("");
+});
+
+const apart = "--replicas-max-per-node 1";
+const scale = (count: number) => `service scale -d web=${count}`;
+
+test.each(["--volume own:/a", "--bind /srv/files:/a"])(
+  "a replica returns to its own copy of %s without consent",
+  async (mount) => {
+    const lines = [`${create} web --replicas 2 ${apart} ${mount} box`, "write", scale(1)];
+    expect(await refusalOf([...lines, scale(2)])).toBe("");
+    expect(await refusalOf([...lines, scale(3)])).toContain(consent);
+  },
+);
+
+test("a replica that has shared the first one's copy has none to return to", async () => {
+  const lines = [`${create} web --replicas 2 ${shared} --volume own:/a box`, "write", scale(1)];
+  const spread = `service update web -d --replicas 2 ${apart}`;
+  expect(await refusalOf([...lines, spread])).toContain(consent);
 });

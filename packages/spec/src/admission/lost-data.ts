@@ -115,7 +115,7 @@ function compareWith(
   const found = [
     ...losses,
     ...(mayLose && !isGone ? findUnreachableReads(service, after, proposal) : []),
-    ...findEmptyReplicas(service, owned, change, proposal.state),
+    ...findEmptyReplicas(service, owned, change, proposal),
     ...(server ? findMovedServer(service, owned, after, server) : []),
     ...findLeftCopies(service, change, proposal),
     ...findDistantData(service, owned, change, proposal),
@@ -419,9 +419,10 @@ function findEmptyReplicas(
   before: Service,
   owned: readonly OwnedData[],
   { after, name }: ProposedService,
-  state: SwarmState,
+  proposal: Proposal,
 ): readonly DataChange[] {
   if (!maySplit(before.spec, after)) return [];
+  const { state } = proposal;
   const slotCount = listSlotRecords(state, name).length;
   // A service that is scaled to 0 may have had several replicas.
   if (before.spec.replicated?.replicas === 0 && listSlots(state, before).length > 1) return [];
@@ -434,7 +435,7 @@ function findEmptyReplicas(
       return isSingle && (after.global !== undefined || countReplicas(after) > slotCount);
     // Replicas with separate copies keep them.
     const copies = owned.filter((it) => it.mount === mount && (isEmpty || !it.isEmpty));
-    if (copies.length > 1) return false;
+    if (copies.length > 1 || hasCopyPerReplica(after, next, proposal)) return false;
     return !binding.isPerSlot && !fitsOnOneNode(after) && !isOnShare(binding.directory);
   };
   return owned
@@ -451,6 +452,17 @@ function findEmptyReplicas(
         "run one replica, unless each is meant to have files of its own; the first one keeps its files in either case",
       isOnlyRisk: true,
     }));
+}
+
+/** Whether each replica, even one that has been scaled away, returns to its own files on a node of its own. */
+function hasCopyPerReplica(spec: ServiceSpec, { source }: Mount, proposal: Proposal): boolean {
+  const unclaimed = new Set(proposal.eligibleNodes(spec));
+  for (let slot = 1; slot <= countReplicas(spec); slot += 1) {
+    const own = listProposedBindings(proposal, spec, slot).find((it) => it.source === source);
+    const isOwn = own?.location?.isOwn ?? own?.directory !== undefined;
+    if (!isOwn || !own?.node || own.isUnused || !unclaimed.delete(own.node)) return false;
+  }
+  return spec.replicated !== undefined;
 }
 
 function hasContainer({ task }: ServiceSpec, member: string): boolean {
