@@ -2,13 +2,15 @@
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { findHome, hostPathOf, type StackHome, toHostName } from "../local-data/directories.ts";
-import { listDirectories } from "../local-data/directory-locator.ts";
+import { findNodeOf, findStackHome, listDirectories } from "../local-data/directory-locator.ts";
 import { findOutdatedHosts } from "../local-data/old-copies.ts";
+import { findSilentWriters } from "../local-data/silent-writers.ts";
 import { splitMark } from "../pods/members.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import {
   cachePerProposal,
+  type Objection,
   type Objections,
   type Proposal,
   type ProposedService,
@@ -41,6 +43,15 @@ export function findSwappedDirectories(change: ProposedService, proposal: Propos
         ? `the stack's home has moved, so use 'swarmctl stack rollback ${stack}', or deploy the earlier files`
         : `deploy from ${home.directory}, or with a current swarmctl, which works from any checkout and can also change the path`,
     };
+  });
+}
+
+/** A new home starts the replicas there, even those of a service that the deployment does not change. */
+export function findWritersAtOldHome(stack: string, { state }: Proposal): readonly Objection[] {
+  return findSilentWriters(state, (task) => {
+    const isOwn = stackOf({ spec: { annotations: task.serviceAnnotations } }) === stack;
+    const home = isOwn ? findStackHome(state, task) : undefined;
+    return home !== undefined && findNodeOf(state, home)?.id !== task.nodeId;
   });
 }
 

@@ -16,7 +16,11 @@ import {
 import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
-import { findOutdatedDirectory, findSwappedDirectories } from "./home-rules.ts";
+import {
+  findOutdatedDirectory,
+  findSwappedDirectories,
+  findWritersAtOldHome,
+} from "./home-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
@@ -184,7 +188,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
       ...compareData("second-writer")(...input),
       ...findDoubledSidecars(...input),
     ],
-    stack: findStagedWriters,
+    stack: (...input) => [...findStagedWriters(...input), ...findWritersAtOldHome(...input)],
   },
   "shared-directory": {
     summary: "Two stacks write to one project's directory",

@@ -53,6 +53,7 @@ export {
   localDataRequests,
   placeOn,
 } from "./requests.ts";
+export { findSilentWriters, isOfReplica, mountsData } from "./silent-writers.ts";
 export { findCrashed, startMsMax, upMsMin } from "./staying-up.ts";
 export { isSwarmData } from "./volume-index.ts";
 export {

@@ -68,6 +68,8 @@ export interface MoveRecord {
   readonly sourceId: string;
   /** Whether the task uses the volumes that the target already has, or empty ones. */
   readonly skipsCopy: boolean;
+  /** The names of the risks to which the user has consented. */
+  readonly acceptedRisks: readonly string[];
   readonly isDrain: boolean;
   readonly phase: MovePhase;
   /** The task on the target. Its ID also identifies this attempt. */
@@ -97,6 +99,7 @@ export const newMove: MoveRecord = {
   targetId: "",
   sourceId: "",
   skipsCopy: false,
+  acceptedRisks: [],
   isDrain: false,
   phase: "requested",
   taskId: "",

@@ -2,6 +2,8 @@
 // older leader, swarmctl runs the same functions and writes the records itself.
 
 import type * as wire from "@swarmkit/proto/types";
+import { readIntent } from "../admission/extension-fields.ts";
+import { adviseConsent } from "../admission/risks.ts";
 import { restoreRecords } from "../backups/records.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
@@ -35,6 +37,7 @@ import {
   splitList,
 } from "./records.ts";
 import { chooseRival } from "./rival-directories.ts";
+import { findSilentWriters, isOfReplica, mountsData } from "./silent-writers.ts";
 import {
   divideCopies,
   findCopy,
@@ -110,8 +113,26 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
     if (holder.operation !== "backup") return held;
     findings.push({ ...held.finding, severity: "warning" });
   }
-  const move = { ...newMove, serviceId, slot, targetId, skipsCopy };
-  return { ...accept(write(moveRecords, key, move)), findings };
+  const acceptedRisks = readIntent(request)?.acceptedRisks ?? [];
+  const move = { ...newMove, serviceId, slot, targetId, skipsCopy, acceptedRisks };
+  // A move that copies volumes waits for the task's stop, or fails.
+  const isGivenUp = (it: wire.Task): boolean =>
+    !group?.volumes.length && isOfReplica(it, task.serviceAnnotations.name, slot);
+  const risk = denySilentWriter(request, state, isGivenUp);
+  return risk ?? { ...accept(write(moveRecords, key, move)), findings };
+}
+
+function denySilentWriter(
+  request: wire.Message,
+  state: SwarmState,
+  isGivenUp: (task: wire.Task) => boolean,
+): Denial | undefined {
+  const intent = readIntent(request);
+  const open = findSilentWriters(state, isGivenUp).find(
+    ({ risk }) => !intent?.acceptedRisks.includes(risk),
+  );
+  const finding = open && { ...open, remedy: adviseConsent(open, intent) };
+  return finding && { status: "failed-precondition", finding };
 }
 
 function warnOfFollowers(
@@ -164,7 +185,16 @@ function clearMoves({ nodeId }: wire.ClearMovesRequest, state: SwarmState): Deci
   return accept(...over.slice(0, writesMax).map(([key]) => write(moveRecords, key, undefined)));
 }
 
+/** The tasks on the copies that the choice gives up are replaced without their node's confirmation. */
 function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: string): Decision {
+  const decision = planChoice(request, state, freshId);
+  if ("finding" in decision) return decision;
+  const isGivenUp = (task: wire.Task): boolean =>
+    decision.discardedNodeIds.includes(task.nodeId) && mountsData(task, request.name);
+  return denySilentWriter(request, state, isGivenUp) ?? decision;
+}
+
+function planChoice(request: wire.ChooseCopyRequest, state: SwarmState, freshId: string): Decision {
   const { name, nodeId, contents, force } = request;
   const node = state.get("node", nodeId);
   if (node === undefined) return denyUnknown("node", nodeId);

@@ -23,7 +23,7 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
-import { listDataMounts } from "../local-data/local-volumes.ts";
+import { isLocalVolume, listDataMounts } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
@@ -44,6 +44,9 @@ import { formatRelative, formatSpan } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
 import type { Reason } from "./reason.ts";
 import { placeName } from "./task-phase.ts";
+
+/** A node that is only cut off keeps running its tasks, which still reach shared storage. */
+const powerOff = "power it off, and then ";
 
 export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): Reason {
   const { err } = task.status;
@@ -69,7 +72,7 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
   if (!awaitsData(task))
     return {
       why,
-      remedy: "make that node available again, or run 'swarmctl stack deploy --home NODE'",
+      remedy: `make that node available again, or ${isAwaitingLostNode(task) ? powerOff : ""}run 'swarmctl stack deploy --home NODE'`,
     };
   // Nothing identifies the volumes that are named after a node.
   const rejoin =
@@ -78,12 +81,13 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
       : `and run 'swarmctl service move ${placeName(task, false)} HOST --no-copy'`;
   if (hasReason(err, "missing-files"))
     return { why, remedy: adviseOnReason({ code: "missing-files", networks: [] }, "") };
+  const isLost = isAwaitingLostNode(task);
   const first = err.endsWith(lostNodeObstacles.removed)
     ? `join that host to the swarm again, ${rejoin}`
     : hasReason(err, "constraints")
       ? "change the service's constraints or that node's labels"
       : "make that node available again";
-  return { why, remedy: `${first}, or ${adviseOnMove(task, isAwaitingLostNode(task))}` };
+  return { why, remedy: `${first}, or ${isLost ? powerOff : ""}${adviseOnMove(task, isLost)}` };
 }
 
 function adviseOnUnfit(task: Task, siblings: readonly Task[]): string {
@@ -115,7 +119,7 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
   if (task.status.err.includes(splitDataDoubt)) {
     const move = `swarmctl service move ${placeName(task, false)} NODE`;
     const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";
-    const lost = `if one is lost, start without its volumes by running 'swarmctl volume choose VOLUME --node NODE --force' for each, with the other node`;
+    const lost = `if one is lost, ${powerOff}start without its volumes by running 'swarmctl volume choose VOLUME --node NODE --force' for each, with the other node`;
     return { why, remedy: `bring its volumes together on one of those nodes with ${how}; ${lost}` };
   }
   if (task.status.err.endsWith(laterDataDoubt))
@@ -232,6 +236,9 @@ export function explainBackup(
 ): Reason {
   const { name } = spec.annotations;
   const scope = (spec.replicated?.replicas ?? 1) > 1 ? "the data of all replicas" : "its data";
+  const mayShare = task.spec.container?.mounts.some(
+    (it) => it.source !== "" && !it.readonly && !isLocalVolume(it),
+  );
   // A restore puts a project's directory only into its home.
   const rehome =
     readAwaitedPath(task) === undefined
@@ -239,7 +246,7 @@ export function explainBackup(
       : "run 'swarmctl stack deploy --home NODE --lenient --detach' if the Compose file has a relative path, and then ";
   return {
     why: `the latest backup of ${name} is ${backupId} ${describeBackupTime(savedAt, nowMs)}`,
-    remedy: `if the data is lost, ${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
+    remedy: `if the data is lost, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
   };
 }
 
@@ -273,7 +280,7 @@ export function explainKeptTask(
     return [
       {
         why: `it has local data on ${nodeName(node)}, which was shut down cleanly, so it waits for ${formatSpan(rebootMs)}, or without a limit if its volumes are sticky`,
-        remedy: `if the node will not come back, ${adviseOnMove(task, true)}`,
+        remedy: `if the node will not come back, ${powerOff}${adviseOnMove(task, true)}`,
       },
     ];
   const isProtected = readLabel(task.annotations.labels, taskMarkers.keepsVolumes) !== undefined;
@@ -285,7 +292,7 @@ export function explainKeptTask(
   return [
     {
       why: `it waits for ${nodeName(node)} because ${cause}`,
-      remedy: `if the node will not come back, ${adviseOnMove(task, true)}`,
+      remedy: `if the node will not come back, ${powerOff}${adviseOnMove(task, true)}`,
     },
   ];
 }

@@ -1,7 +1,7 @@
 // Gets the user's consent to the risks of a change: from --accept-risk, or else from a question on the terminal.
 
 import type { Finding } from "@swarmkit/proto/types";
-import { adviseAcceptance, formatFinding } from "@swarmkit/spec/admission";
+import { adviseAcceptance, formatFinding, withIntent } from "@swarmkit/spec/admission";
 import { CliError } from "../base/errors.ts";
 import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "./command/context.ts";
@@ -42,6 +42,14 @@ export async function confirmRisks(
     return [...acceptedRisks, ...names];
   const remedy = `follow the advice above; ${adviseAcceptance(names)}`;
   throw new CliError("failed", { what, why: "you did not accept the risk", remedy });
+}
+
+/** For a request that has no dry run. The audit log records the names. */
+export function withConsent<Request extends object>(
+  request: Request,
+  acceptedRisks: readonly string[] = [],
+): Request {
+  return withIntent(request, { acceptedRisks, isReviewed: acceptedRisks.length > 0 });
 }
 
 /** For a change that fails. A warning would say that it has gone ahead. */

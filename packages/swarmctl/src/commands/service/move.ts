@@ -24,7 +24,11 @@ import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { checkMovingContainers } from "../../operations/local-data/check-image-volumes.ts";
 import { checkMovedData } from "../../operations/local-data/check-moved-data.ts";
-import { readLocalData, requestLocalData } from "../../operations/local-data/requests.ts";
+import {
+  readLocalData,
+  requestLocalData,
+  requestWithConsent,
+} from "../../operations/local-data/requests.ts";
 import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { watchMoved } from "../../operations/local-data/watch-moved.ts";
@@ -82,7 +86,12 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
         `cannot move ${key}`,
       );
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
-    const { findings } = await requestLocalData(client, "MoveTask", request, `cannot move ${key}`);
+    const { findings } = await requestWithConsent(
+      context,
+      "MoveTask",
+      request,
+      `cannot move ${key}`,
+    );
     printFindings(context, findings);
     if (!skipsCopy) await tellScratchPaths(context, moving);
     if (flags.detach === true) return;
@@ -221,7 +230,7 @@ async function locateData(
     Object.values(lostSourceErrors).some((it) => move.error.endsWith(it)) &&
     move.returnReason === ""
   )
-    return "bring that host back, and move the task again; if it is gone for good, restore a backup or, as a last resort, add --no-copy to start the task without its data";
+    return "bring that host back, and move the task again; if it is gone for good, make sure that it is powered off, and restore a backup or, as a last resort, add --no-copy to start the task without its data";
   const kept = "the task keeps its node and its data";
   const isReturn = move.returnReason !== "";
   const away = isReturn ? move.sourceId : move.targetId;

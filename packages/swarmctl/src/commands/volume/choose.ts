@@ -15,7 +15,7 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { findNode } from "../../operations/find-object.ts";
 import { findDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
-import { requestLocalData } from "../../operations/local-data/requests.ts";
+import { requestWithConsent } from "../../operations/local-data/requests.ts";
 import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { findVolumeNode, nodeFlag } from "./local-volume.ts";
@@ -72,7 +72,7 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       throw new CliError("failed", { what, why: doubt.why, remedy });
     }
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
-    const choice = await requestLocalData(client, "ChooseCopy", request, what);
+    const choice = await requestWithConsent(context, "ChooseCopy", request, what);
     if (kind === "volume") await inspectCopy(client, node, volume);
     const losers = nodes.filter(({ id }) => choice.discardedNodeIds.includes(id));
     // A node that cannot be asked marks its copy when it reconnects.

@@ -24,6 +24,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
+import { withConsent } from "../../operations/risks.ts";
 import { findCompanions, isSetAside } from "./companions.ts";
 import { nodeFlag } from "./local-volume.ts";
 
@@ -60,8 +61,9 @@ export const volumeRevert: AnyCommand = defineCommand<Flags>({
       (await findUnfinished(context, names, nodeId, flags.to)) ??
       (await Promise.all([...new Set(names)].map(plan)));
     await warnOfCompanions(context, reverts);
+    const request = reverts.length === 1 ? { ...reverts[0] } : { several: reverts };
     const { restoreId, service } = await context.client
-      .call("RevertCopy", reverts.length === 1 ? { ...reverts[0] } : { several: reverts })
+      .call("RevertCopy", withConsent(request, context.acceptedRisks))
       .catch((error: unknown) => {
         if (!isUnknownCall(error)) throw error;
         throw cannotRevert(all, "the leader's release cannot do that", "upgrade the managers");

@@ -19,11 +19,22 @@ import { readSwarm } from "../../client/load-state.ts";
 import { hasStatus, isOutOfSequence, isUnknownCall, RpcError } from "../../client/rpc-error.ts";
 import { changeNewest } from "../change-newest.ts";
 import type { CommandContext } from "../command/context.ts";
+import { confirmRisks, withConsent } from "../risks.ts";
 
 const kinds: Readonly<Record<string, ErrorKind>> = {
   "already-exists": "conflict",
   "not-found": "not-found",
 };
+
+class Denial extends CliError {
+  readonly finding: Finding;
+
+  constructor(what: string, status: string, finding: Finding) {
+    const kind = kinds[status.toLowerCase().replace("_", "-")] ?? "failed";
+    super(kind, { what, why: finding.reason, remedy: finding.remedy });
+    this.finding = finding;
+  }
+}
 
 /** `what` begins the error for a request that is denied. */
 export async function requestLocalData<Name extends LocalDataRpc>(
@@ -36,7 +47,7 @@ export async function requestLocalData<Name extends LocalDataRpc>(
     return await client.call<LocalDataRpc>(name, request);
   } catch (error) {
     if (error instanceof RpcError && error.finding)
-      throw toError(what, error.status, error.finding);
+      throw new Denial(what, error.status, error.finding);
     if (!isUnknownCall(error)) throw error;
   }
   const look = () =>
@@ -52,7 +63,7 @@ export async function requestLocalData<Name extends LocalDataRpc>(
     look,
     isRace: (error) => isOutOfSequence(error) || hasStatus(error, "NOT_FOUND", "ALREADY_EXISTS"),
     write: async (decision) => {
-      if ("finding" in decision) throw toError(what, decision.status, decision.finding);
+      if ("finding" in decision) throw new Denial(what, decision.status, decision.finding);
       for (const { kind, key, record, old } of decision.writes) {
         if (record !== undefined) await putRecord(client, kind, key, record, old);
         else if (old !== undefined) await removeRecord(client, old);
@@ -62,9 +73,23 @@ export async function requestLocalData<Name extends LocalDataRpc>(
   });
 }
 
-function toError(what: string, status: string, { reason, remedy }: Finding): CliError {
-  const kind = kinds[status.toLowerCase().replace("_", "-")] ?? "failed";
-  return new CliError(kind, { what, why: reason, remedy });
+/** Repeats the request with the user's consent to each risk for which it is denied. */
+export async function requestWithConsent<Name extends "ChooseCopy" | "MoveTask">(
+  context: CommandContext,
+  name: Name,
+  request: MessageTypes[`${Name}Request`],
+  what: string,
+): Promise<LocalDataResponse> {
+  for (let acceptedRisks = context.acceptedRisks ?? []; ; ) {
+    try {
+      const accepting = withConsent(request, acceptedRisks);
+      return await requestLocalData(context.client, name, accepting, what);
+    } catch (error) {
+      const finding = error instanceof Denial ? error.finding : undefined;
+      if (!finding?.risk || acceptedRisks.includes(finding.risk)) throw error;
+      acceptedRisks = await confirmRisks({ ...context, acceptedRisks }, [finding], what);
+    }
+  }
 }
 
 /** Like `readSwarm`, without the records that an older leader would have left outdated. */

@@ -89,7 +89,9 @@ export async function validateChanges(
   const all = listRequests(planned);
   // The secrets and configs of an unchanged stack can still be outdated, and a service that is at its hook will be released.
   const isIdle = !ofStack(present.services, stack.name).some(awaitsHook);
-  if (isIdle && all.length + stack.secrets.length + stack.configs.length === 0) return {};
+  // A new home moves the replicas of unchanged services too.
+  const parts = [all, stack.secrets, stack.configs, Object.keys(home)];
+  if (isIdle && parts.every((it) => it.length === 0)) return {};
   const changes = all.map(({ request }) => request);
   const known = new Set(
     [...stack.services, ...plan.removals.filter(({ kind }) => kind === "service")].map(

@@ -25,6 +25,7 @@ import type { Review } from "./project-directory.ts";
 import { acceptsGaps } from "./restore-requests.ts";
 import type { Fill, Load, RestoreRequest } from "./restore-types.ts";
 import { isOwnOldCopy } from "./revert.ts";
+import { reviewSilentWriters } from "./silent-writers.ts";
 
 /** Where the slot's files have been, if that is not where the node has the path now. */
 export type Expectation =
@@ -71,7 +72,16 @@ export interface MissingMount extends Pick<Fill, "name" | "source">, HostName {
   readonly mountPoint: string | undefined;
 }
 
-export function reviewMissingMounts(
+export function reviewStorage(
+  request: RestoreRequest,
+  loads: readonly Load[],
+  missing: readonly MissingMount[],
+): Review {
+  const writers = reviewSilentWriters(request, loads);
+  return writers.openRisks.length > 0 ? writers : reviewMissingMounts(request, missing);
+}
+
+function reviewMissingMounts(
   { service, restore }: RestoreRequest,
   missing: readonly MissingMount[],
 ): Review {

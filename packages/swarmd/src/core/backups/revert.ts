@@ -9,6 +9,7 @@ import type {
   Service,
 } from "@swarmkit/proto/types";
 import { isEqual, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { readIntent } from "@swarmkit/spec/admission";
 import { isRestoreActive, newRestore, offerCancel, restoreRecords } from "@swarmkit/spec/backups";
 import {
   bindingsOf,
@@ -65,10 +66,11 @@ const noBackupId = "of-an-old-copy";
 const revertsMax = 200;
 
 export function revertCopy(
-  { name, nodeId, several, subpath, target }: RevertCopyRequest,
+  wanted: RevertCopyRequest,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RevertCopyResponse> {
+  const { name, nodeId, several, subpath, target } = wanted;
   const reverts = several.length > 0 ? several : [{ name, nodeId, subpath, target }];
   const plans = checkFirstUse(tx, "backups") ?? checkNoRecovery(tx) ?? planReverts(tx, reverts);
   if (!plans.ok) return plans;
@@ -91,7 +93,8 @@ export function revertCopy(
     );
   const { heldCopies, heldVolumes, isIncomplete, kept } = old.isIncomplete ? old : newRestore;
   const held = { heldCopies, heldVolumes, isIncomplete, kept, loaderId: found?.loaderId ?? "" };
-  const request = { id: ids(), serviceId, backupId: noBackupId, reverts };
+  const acceptedRisks = readIntent(wanted)?.acceptedRisks ?? [];
+  const request = { id: ids(), serviceId, backupId: noBackupId, reverts, acceptedRisks };
   putRecord(tx, restoreRecords, service, { ...newRestore, ...request, ...held });
   return succeed({ service, restoreId: request.id });
 }

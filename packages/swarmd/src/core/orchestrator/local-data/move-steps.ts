@@ -2,8 +2,10 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { adviseAcceptance, formatFinding } from "@swarmkit/spec/admission";
 import { findMount, tracksSlots } from "@swarmkit/spec/data-model";
 import { type MoveRecord, newMove } from "@swarmkit/spec/local-data";
+import { findSilentWriters, isOfReplica } from "@swarmkit/spec/local-data-operations";
 import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../../lib/time.ts";
@@ -99,6 +101,16 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
   const isJobRunning = (task: Task): boolean =>
     task.jobIteration !== undefined && mayRun(transaction, task);
   if (findSourceUsers(world, move).some(isJobRunning)) return waits;
+  // A drain and an older client make no request, and the node may have gone down since one.
+  const isGivenUp = (task: Task): boolean =>
+    !copiesVolumes(move) && isOfReplica(task, world.service.spec.annotations.name, move.slot);
+  const open = findSilentWriters(transaction, isGivenUp).find(
+    ({ risk }) => !move.acceptedRisks.includes(risk),
+  );
+  if (open !== undefined) {
+    const consent = `${adviseAcceptance([open.risk])} to 'swarmctl service move'`;
+    return abort(world, members, `${formatFinding(open)}; ${consent}`);
+  }
   for (const { service, others } of members) {
     const serving = others.find((task) => takesTraffic(transaction, task));
     if (serving === undefined) continue;

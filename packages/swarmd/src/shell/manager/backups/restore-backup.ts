@@ -38,7 +38,7 @@ import {
   startLoader,
 } from "../../../core/backups/restore-dumps.ts";
 import { describeReplacement } from "../../../core/backups/restore-notes.ts";
-import { judgeReplaced, reviewMissingMounts } from "../../../core/backups/restore-paths.ts";
+import { judgeReplaced, reviewStorage } from "../../../core/backups/restore-paths.ts";
 import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
 import {
   abandonSteps,
@@ -182,7 +182,7 @@ export class RestoreRun {
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
     this.#notes.push(...listWarnings(backup), ...plan.notes);
     for (const load of plan.loads) await this.#protectProduction(load);
-    await this.#requireMounts(plan.loads);
+    await this.#reviewStorage(plan.loads);
     await this.#protectProjects(plan.loads);
     await this.#review((it) => reviewOtherParts(it, plan.loads));
     return await this.#stageAll(await this.#mergeSharers(plan.loads, backup));
@@ -200,7 +200,7 @@ export class RestoreRun {
   async #stageOldCopies(): Promise<Staged> {
     const { reverts } = this.#job.restore;
     const plans = unwrap(await this.#write((tx, it) => planReverts(tx, reverts, [it.service])));
-    await this.#requireMounts(plans.map(({ load }) => load));
+    await this.#reviewStorage(plans.map(({ load }) => load));
     const loaded: RestoreStep[] = [];
     for (const plan of plans) {
       this.#staged.push({ ...plan.load, name: plan.fill.name });
@@ -255,10 +255,10 @@ export class RestoreRun {
     if (projects.length > 0) await this.#review((it) => reviewProjects(it, projects));
   }
 
-  async #requireMounts(loads: readonly Load[]): Promise<void> {
+  async #reviewStorage(loads: readonly Load[]): Promise<void> {
     const request = { ...(await this.#write((_, it) => it)), view: this.#context.store.view() };
     const missing = await listMissingMounts(this.#context, request, loads);
-    if (missing.length > 0) await this.#review((it) => reviewMissingMounts(it, missing));
+    await this.#review((it) => reviewStorage(it, loads, missing));
   }
 
   async #protectInnerMounts(steps: readonly RestoreStep[]): Promise<void> {
