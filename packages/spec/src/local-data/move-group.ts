@@ -10,7 +10,7 @@ import { listData, volumeOn } from "./data.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { localVolumesOf } from "./local-volumes.ts";
 import { slotKey } from "./records.ts";
-import { currentOn } from "./volume-index.ts";
+import { currentOn, isVacant } from "./volume-index.ts";
 import {
   findMount,
   locateOrigin,
@@ -90,7 +90,8 @@ export function findMoveHolder(
 
 /** Whether the node's copy of the volume has data that the swarm knows, and that a move must therefore not replace. */
 export function hasOtherData(state: SwarmState, name: string, nodeId: string): boolean {
-  return (currentOn(state, name, nodeId)?.record.generation ?? 0) > 0;
+  const copy = currentOn(state, name, nodeId)?.onNodes.find((it) => it.nodeId === nodeId);
+  return copy !== undefined && copy.generation > 0 && !isVacant(state, copy);
 }
 
 function listMoved(state: SwarmState, user: VolumeUser, sourceId: string): readonly string[] {

@@ -9,8 +9,16 @@ const slotWith = (volume, serviceId = "db") =>
   aRecord(slotRecords, "db.1", { serviceId, slot: 1, nodeId: "a", volumes: [volume] });
 const left = aCopy("a", { state: "outdated" });
 const moved = aCopy("b", { generation: 2 });
+const written = { serviceId: "db", writer: "db.1" };
+const separate = [
+  aCopy("a", { ...written, dataId: "drill" }),
+  aCopy("b", written),
+  aRecord(slotRecords, "db.1", { serviceId: "db", slot: 1, nodeId: "b", volumes: ["data"] }),
+];
 
 test.each([
+  ["a replica's separate copy", separate, {}, "it holds the only copy of its data"],
+  ["such a copy without files", separate, { hasFiles: false }, undefined],
   ["a slot's unindexed volume", [slotWith("data")], {}, "it holds the current data of db.1"],
   ["a removed service's empty volume", [slotWith("data", "gone")], {}, undefined],
   ["an unknown volume with files", [], { hasFiles: true }, "it holds the only copy of its data"],

@@ -11,6 +11,7 @@ import {
 } from "../records/volume-copies.ts";
 import {
   cacheByIdentity,
+  findRecord,
   findResource,
   findResources,
   listRecords,
@@ -151,9 +152,29 @@ export function findLoss(
     if (successorsOf(state, copy).some(({ nodeId }) => isUp(nodeId))) return undefined;
     return "no node that is up has the current copy of its data";
   }
-  const writer = (state.get("service", copy.serviceId) && copy.writer) || owner;
+  const writer = findWriter(state, copy) || owner;
   if (writer && status !== "discarded") return `it holds the current data of ${writer}`;
   return hasFiles ? onlyCopy : undefined;
+}
+
+/** Returns the replica that has last written to the copy, unless it has continued on separate data of the same name. */
+function findWriter(state: SwarmState, copy: CopyRecord): string | undefined {
+  const { name, nodeId, serviceId, writer } = copy;
+  if (state.get("service", serviceId) === undefined) return undefined;
+  const lastId = findRecord(state, slotRecords, writer)?.nodeId ?? nodeId;
+  const other = lastId === nodeId ? undefined : currentOn(state, name, lastId)?.record;
+  return other?.writer === writer && other.dataId !== copy.dataId ? undefined : writer;
+}
+
+/** Whether the copy has no files, and no replica would return to it. */
+export function isVacant(state: SwarmState, copy: CopyRecord): boolean {
+  if (copy.presence !== "reported" || !(copy.isEmptied || copy.isUnused)) return false;
+  return (
+    findWriter(state, copy) === undefined &&
+    !listVolumeOwners(state, copy.name).some(
+      ([, it]) => it.nodeId === copy.nodeId && state.get("service", it.serviceId),
+    )
+  );
 }
 
 function isLeftByMove(status: string): boolean {

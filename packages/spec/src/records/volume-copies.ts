@@ -67,6 +67,8 @@ export interface CopyRecord extends CopyMarker {
   readonly basedOn: string;
   /** Set while the node reports that the copy has never had files. */
   readonly isUnused?: boolean;
+  /** Set while the node reports that the copy has no files, although it has had some. */
+  readonly isEmptied?: boolean;
 }
 
 export const blankMarker: CopyMarker = {
@@ -99,6 +101,7 @@ export const copyRecords: RecordKind<CopyRecord> = defineRecordKind<CopyRecord>(
     presence: oneOf(copyPresences, { unknown: "reported" }),
     basedOn: "",
     isUnused: false,
+    isEmptied: false,
   },
 );
 

@@ -1,5 +1,5 @@
 import { findRecord } from "@swarmkit/proto/records";
-import type { Task } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { currentOf, findDataNode, listData, listDisplaced } from "@swarmkit/spec/data-model";
 import {
@@ -10,7 +10,11 @@ import {
   newMove,
   slotKey,
 } from "@swarmkit/spec/local-data";
-import { findMoveGroup, lostSourceErrors } from "@swarmkit/spec/local-data-operations";
+import {
+  findMoveGroup,
+  hasOtherData,
+  lostSourceErrors,
+} from "@swarmkit/spec/local-data-operations";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { formatRevertCommand } from "@swarmkit/spec/text";
@@ -85,6 +89,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
         await checkMovedData(context, task, target),
         `cannot move ${key}`,
       );
+    else await refreshTarget(context, task, target);
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
     const { findings } = await requestWithConsent(
       context,
@@ -110,6 +115,16 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     if (skipsCopy && flags.quiet !== true) await offerReverts(context, task);
   },
 });
+
+/** The user may have emptied a volume that is in the way since its node last reported. */
+async function refreshTarget({ client }: CommandContext, task: Task, target: Node): Promise<void> {
+  const taken = await readLocalData(client, (state) =>
+    findMoveGroup(state, task, task.nodeId).volumes.find((it) =>
+      hasOtherData(state, it, target.id),
+    ),
+  );
+  if (taken !== undefined) await inspectCopy(client, target, taken).catch(() => undefined);
+}
 
 async function offerReverts({ client, tell }: CommandContext, task: Task): Promise<void> {
   const names = listData(task).map(({ name }) => name);

@@ -75,6 +75,7 @@ export function reportCopies(
     ...place,
     name,
     isUnused: emptyNames.has(name) && mayBeUnused(known.get(name)),
+    isEmptied: emptyNames.has(name) && !mayBeUnused(known.get(name)),
   }));
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
