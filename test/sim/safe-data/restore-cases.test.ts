@@ -268,7 +268,7 @@ test.each([
   ],
   [
     "a move brings a volume to the host on which a directory was restored",
-    "safe; file accept db /a=/mnt/share/files; backup db; flags no db /b=anonymous; wait 6; power-off h1; wait 45; restore no db last",
+    "safe; file accept db /a=/mnt/share/files; backup db; flags no db /b=anonymous; wait 6; power-off h1; wait 45; restore accept db last",
     { started: 4 },
   ],
   [

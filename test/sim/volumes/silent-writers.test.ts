@@ -1,6 +1,9 @@
 // A node that does not answer may still run its task, so no request starts that replica elsewhere on a share unasked.
 
 import { expect, test } from "vitest";
+import { moveRecords, newMove } from "../../../packages/spec/src/local-data/records.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const share = "--volume /mnt/share/db:/a";
@@ -65,6 +68,17 @@ test("a drain does not give the task up", async () => {
   await world.run({ line: `node drain -d --move-volumes ${host}` });
   await world.wait(30_000);
   expect(world.list().map((it) => it.host)).toEqual([]);
+});
+
+test("nor does the record with which an older client moves it", async () => {
+  const { world, host, other } = await start(share);
+  await lose(world, host);
+  const serviceId = world.findService("db")?.id ?? "";
+  const move = { ...newMove, serviceId, slot: 1, targetId: `node-${other.slice(1)}` };
+  world.swarm.write((tx) => succeed(putRecord(tx, moveRecords, "db.1", move)));
+  await world.wait(30_000);
+  expect(world.list()).toEqual([]);
+  expect((await world.run({ line: "task why db" })).stdout).toContain(consent);
 });
 
 test("a restore needs consent", async () => {
