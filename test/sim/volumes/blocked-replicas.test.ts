@@ -7,7 +7,7 @@ import { AnonymousWorld } from "./anonymous-world.ts";
 const risk = "--accept-risk drop:db:/a";
 
 /** Each node has 8 GiB. On the node with the data, db reserves 3 and another service 2, and a host port. */
-async function start(mount = "data:/a") {
+async function start(mount = "data:/a", mode = "replicated") {
   const world = new AnonymousWorld();
   world.swarm.write((tx) => {
     const resources = { nanoCpus: 4e9, memoryBytes: 8 * 2 ** 30, generic: [] };
@@ -15,7 +15,7 @@ async function start(mount = "data:/a") {
       tx.update("node", { ...node, description: { ...node.description, resources } });
     return succeed(undefined);
   });
-  const create = `service create --name db --volume ${mount} --reserve-memory 3g`;
+  const create = `service create --name db --mode ${mode} --volume ${mount} --reserve-memory 3g`;
   await world.ctl("cluster update --defaults safe", `${create} --publish ${hostPort(81)} box`);
   world.write("row");
   await world.wait(3000);
@@ -84,4 +84,62 @@ test.each([
   await world.wait(3000);
   const result = await world.attempt(stack(own, other));
   expect(result.exitCode, result.stderr).toBe(exitCode);
+});
+
+test.each(["--reserve-memory 7g", `--publish-add ${hostPort(80)}`])(
+  "%s names the service that is in the way",
+  async (flag) => {
+    const { world } = await start();
+    const { stderr } = await world.run({ line: `service update -d db ${flag}` });
+    expect(stderr).toContain("in use by service fill");
+  },
+);
+
+test.each([
+  ["data:/a", "--reserve-memory 7g"],
+  ["data:/a", `--publish-add ${hostPort(80)}`],
+  ["/a", "--reserve-cpu 5"],
+  ["/srv/db:/a", "--reserve-cpu 5"],
+])("a global service with %s needs consent for %s", async (mount, flag) => {
+  const { host, world } = await start(mount, "global");
+  const { taskIds } = world;
+  const { exitCode, stderr } = await world.run({ line: `service update -d db ${flag}` });
+  expect(stderr).toMatch(/db would stay stopped on .*, which has its data/);
+  expect(stderr).toContain(host);
+  expect(stderr).toContain(risk);
+  await world.wait(3000);
+  expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+  await world.ctl("service update db --reserve-memory 6g");
+});
+
+test("a global service's update leaves a paused node's task alone", async () => {
+  const { host, world } = await start("data:/a", "global");
+  const listIds = () => world.list().flatMap((it) => (it.host === host ? it.task.id : []));
+  const ids = listIds();
+  await world.ctl(`node pause ${host}`, "service update -d db --env-add A=1");
+  await world.wait(60_000);
+  expect(listIds()).toEqual(ids);
+});
+
+test.each(["replicated", "global"])("a %s service's lost node is judged too", async (mode) => {
+  const { host, world } = await start("data:/a", mode);
+  await world.ctl("service rm fill");
+  for (const { agent, name } of world.hosts) agent.isCutOff = name === host;
+  await world.wait(120_000);
+  expect(await world.ctl("node ls")).toMatch(/down/i);
+  // Only the lost node is too small.
+  world.swarm.write((tx) => {
+    const resources = { nanoCpus: 64e9, memoryBytes: 8 * 2 ** 30, generic: [] };
+    for (const node of tx.find("node", { by: "all" }).filter((it) => it.status.state === "READY"))
+      tx.update("node", { ...node, description: { ...node.description, resources } });
+    return succeed(undefined);
+  });
+  const line = "service update -d db --reserve-cpu 5";
+  expect((await world.run({ line })).stderr).toContain(risk);
+  await world.ctl("service update -d db --reserve-memory 7g");
+  await world.wait(60_000);
+  expect((await world.run({ line })).stderr).toContain(risk);
+  await world.ctl(`${risk} ${line}`);
+  await world.wait(60_000);
+  await world.ctl("service update -d db --env-add A=1", "service update -d db --reserve-cpu 1");
 });

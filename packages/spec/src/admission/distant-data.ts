@@ -20,7 +20,8 @@ import { adviseOnChoice } from "../local-data/path-users.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
 import { nameReason } from "../placement/reasons.ts";
-import { isGlobal } from "../service-mode.ts";
+import { isGlobal, isJob } from "../service-mode.ts";
+import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { listPossibleAliases } from "./export-aliases.ts";
@@ -34,6 +35,7 @@ import {
   targetOf,
 } from "./mounted-data.ts";
 import { listOwned, listProposedBindings, listRead, type OwnedData } from "./owned-data.ts";
+import { listHosts } from "./per-node-data.ts";
 import { listLike, listPredecessors } from "./predecessors.ts";
 import {
   type AdmissionFacts,
@@ -276,17 +278,25 @@ export function findBlockedReplicas(
   { after, before, name }: ProposedService,
   proposal: Proposal,
 ): readonly DataChange[] {
-  if (!before?.spec.replicated || !after.replicated) return [];
+  if (before === undefined || isJob(before.spec) || isJob(after)) return [];
   if (isEqual([before.spec.task, before.spec.endpoint], [after.task, after.endpoint])) return [];
   const obstacles = proposal.facts.findObstacles?.(before, after, proposal) ?? [];
   if (obstacles.length === 0) return [];
-  const data = [...listOwned(proposal, before), ...listRead(proposal, before)];
-  const tied = listTies(data, after, proposal);
-  return obstacles.flatMap((obstacle) => {
+  const tied = before.spec.global
+    ? listGlobalTies(before.spec, after, proposal)
+    : listTies([...listOwned(proposal, before), ...listRead(proposal, before)], after, proposal);
+  const blocked = obstacles.flatMap((obstacle) => {
     const tie = tied.find(({ node }) => node.id === obstacle.nodeId);
-    if (tie === undefined) return [];
+    return tie ? { obstacle, tie } : [];
+  });
+  const hosts = nameSome(blocked.map(({ tie }) => nodeName(tie.node)));
+  // One finding stands for all nodes of a global service.
+  return blocked.slice(0, before.spec.global ? 1 : undefined).map(({ obstacle, tie }) => {
     const [key, host] = [`${name}.${obstacle.slot}`, nodeName(tie.node)];
     const isPaused = obstacle.code === "unavailable";
+    const cause = isPaused
+      ? "is paused"
+      : `could not start the new task (${describeObstacle(obstacle, proposal)})`;
     const leave = hostPathOf(tie.own)
       ? adviseOnChoice(tie.name, "NODE")
       : `run '${formatShellLine(["swarmctl", "service", "move", key, "NODE"])}'`;
@@ -294,17 +304,36 @@ export function findBlockedReplicas(
       kind: "drop",
       code: "dropped-volume",
       place: targetOf(tie.own),
-      reason: `${key} would stay stopped: its data keeps it on ${host}, which ${isPaused ? "is paused" : `could not start the new task (${describeObstacle(obstacle)})`}`,
+      reason: before.spec.global
+        ? `${name} would stay stopped on ${hosts}: ${host}, which has its data, ${cause}`
+        : `${key} would stay stopped: its data keeps it on ${host}, which ${cause}`,
       remedy: isPaused
         ? `first run '${formatShellLine(["swarmctl", "node", "activate", host])}'`
-        : `ask only for what ${host} can provide, or first ${leave}`,
+        : `ask only for what ${host} can provide, or first ${before.spec.global ? "make room there" : leave}`,
       isOnlyRisk: true,
     };
   });
 }
 
-function describeObstacle({ code, diagnosis }: Obstacle): string {
-  return [nameReason(code), diagnosis].filter(Boolean).join(": a node ");
+function describeObstacle({ code, diagnosis, rivals = [] }: Obstacle, proposal: Proposal): string {
+  const lack = [nameReason(code), diagnosis].filter(Boolean).join(": a node ");
+  const names = rivals.filter((annotations) => proposal.sees(stackOf({ spec: { annotations } })));
+  const users = [...new Set(names.map(({ name }) => `service ${name}`))];
+  return users.length === 0 ? lack : `${lack}; in use by ${nameSome(users)}`;
+}
+
+/** Each node of a global service has data of its own, which no other node can serve. */
+function listGlobalTies(old: ServiceSpec, spec: ServiceSpec, proposal: Proposal): readonly Tie[] {
+  const kept = mountsOf(spec).map(storageOf);
+  const mounts = listLastingMounts(proposal.state, old).filter((it) =>
+    kept.includes(storageOf(it)),
+  );
+  return mounts.flatMap((own) => {
+    const hosts = new Set(listHosts(proposal.state, old, own));
+    return [...proposal.eligibleNodes(spec)]
+      .filter((node) => hosts.has(toHostName(node).hostname))
+      .map((node) => ({ name: own.source, node, own, slot: 0 }));
+  });
 }
 
 interface Tie {

@@ -65,7 +65,8 @@ function countCopiesInUse(spec: ServiceSpec): number {
   return fitsOnOneNode(spec) ? 1 : Math.max(1, spec.replicated?.replicas ?? 1);
 }
 
-function listHosts(state: SwarmState, spec: ServiceSpec, mount: Mount): readonly string[] {
+/** Returns the hosts on which the mount has files. */
+export function listHosts(state: SwarmState, spec: ServiceSpec, mount: Mount): readonly string[] {
   const path = hostPathOf(mount);
   const user = slotOfService({ id: "", spec }, spec.replicated ? 1 : 0);
   const names = listExpansions(state, path || mount.source, user);

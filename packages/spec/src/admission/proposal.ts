@@ -70,7 +70,7 @@ export interface AdmissionFacts {
   readonly findObstacles?: FindObstacles | undefined;
 }
 
-/** Returns the nodes on which the spec stops a task of the service, and which could not start its replacement. */
+/** Returns the nodes that run a task of the service, or could once they are available, but could not start one with the spec. */
 export type FindObstacles = (
   service: Service,
   spec: ServiceSpec,
@@ -82,6 +82,8 @@ export interface Obstacle {
   readonly slot: number;
   readonly code: ReasonCode;
   readonly diagnosis: string;
+  /** The services whose tasks take the room or the port. */
+  readonly rivals?: readonly ServiceSpec["annotations"][];
 }
 
 export interface PathAnswer {
