@@ -4,6 +4,7 @@ import type { CheckChangesRequest, Service, Task } from "../../../packages/proto
 import {
   type AdmittedRpc,
   listNewPaths,
+  listNewPorts,
   listUnusedData,
   readIntent,
   toAdmittedChange,
@@ -21,6 +22,7 @@ import type {
   EngineCall,
   EngineReply,
 } from "../../../packages/swarmd/src/shell/manager/api/engine-api.ts";
+import { inspectPorts } from "../../../packages/swarmd/src/shell/manager/local-data/inspect-ports.ts";
 import {
   inspectPaths,
   requestReports,
@@ -280,6 +282,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     this.silentNodeIds = await requestReports(this.linkToNodes(), unused);
     const paths = intent?.isReviewed ? [] : listNewPaths(this.view, changes, { intent });
     this.pathAnswers = await inspectPaths(this.linkToNodes(), paths);
+    const ports = intent?.isReviewed ? [] : listNewPorts(this.view, changes, { intent });
+    this.heldPorts = await inspectPorts(this.linkToNodes(), ports);
   }
 
   /** A simulated node that has not answered at once never will. */

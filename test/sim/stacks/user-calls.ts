@@ -48,6 +48,7 @@ export async function callAs(
   const control = new ControlApi({
     store,
     inspectPaths: async () => [],
+    inspectPorts: async () => [],
     requestReports: async () => [],
     ...nodes,
     images: { findSignatures: async () => undefined },

@@ -2,6 +2,9 @@
 
 import { expect, test } from "vitest";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { systemClock } from "../../../packages/swarmd/src/shell/base/clock.ts";
+import { inspectPorts } from "../../../packages/swarmd/src/shell/manager/local-data/inspect-ports.ts";
+import { present } from "../engine/present.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const risk = "--accept-risk drop:db:/a";
@@ -142,4 +145,54 @@ test.each(["replicated", "global"])("a %s service's lost node is judged too", as
   await world.ctl(`${risk} ${line}`);
   await world.wait(60_000);
   await world.ctl("service update -d db --env-add A=1", "service update -d db --reserve-cpu 1");
+});
+
+test.each(["replicated", "global"])(
+  "a plain container's port blocks a %s service",
+  async (mode) => {
+    const { world } = await start("data:/a", mode);
+    const [{ node }] = world.list();
+    const Ports = [{ IP: "0.0.0.0", PublicPort: 8105, Type: "tcp" }];
+    node.runContainer("plain", "/srv/plain", false, { Ports });
+    const { taskIds } = world;
+    const line = `service update -d db --publish-add ${hostPort(8105)}`;
+    const { exitCode, stderr } = await world.run({ line });
+    expect(stderr).toContain("port already in use; in use by container plain");
+    expect(stderr).toContain(risk);
+    await world.wait(3000);
+    expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+    await world.ctl(`service update db --publish-add ${hostPort(8105)},protocol=udp`);
+    node.removeContainer("plain");
+    await world.ctl(line);
+  },
+);
+
+test("a deployment asks about a plain container's port", async () => {
+  const { world } = await start();
+  await world.ctl("service rm db fill");
+  const db = { image: "box", volumes: ["data:/a"] };
+  await world.deploy({ db });
+  const [{ node }] = world.list();
+  node.write("shop_data", { row: "1" });
+  const Ports = [{ IP: "192.0.2.1", PublicPort: 8105, Type: "tcp" }];
+  node.runContainer("plain", "/srv/plain", false, { Image: "plain", Ports });
+  await world.wait(3000);
+  const ports = [{ mode: "host", published: 8105, target: 80 }];
+  const { exitCode, stderr } = await world.attempt({ db: { ...db, ports } });
+  expect(stderr).toContain("in use by container plain");
+  expect(exitCode).toBe(1);
+});
+
+test.each([
+  ["0.0.0.0", 1],
+  ["127.0.0.1", 1],
+  ["192.0.2.1", 0],
+])("a loopback port beside a container on %s has %i holders", async (IP, count) => {
+  const { world } = await start();
+  const [{ node: host, task }] = world.list();
+  host.runContainer("plain", "/srv/plain", false, { Ports: [{ IP, PublicPort: 81, Type: "tcp" }] });
+  const link = { callNode: world.callNode.bind(world), clock: systemClock };
+  const node = present(world.view.get("node", task.nodeId), "node");
+  const port = present(task.endpoint?.ports[0], "port");
+  expect(await inspectPorts(link, [{ node, port, addresses: ["127.0.0.1"] }])).toHaveLength(count);
 });

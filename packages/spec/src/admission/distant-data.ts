@@ -315,10 +315,12 @@ export function findBlockedReplicas(
   });
 }
 
-function describeObstacle({ code, diagnosis, rivals = [] }: Obstacle, proposal: Proposal): string {
+function describeObstacle(obstacle: Obstacle, proposal: Proposal): string {
+  const { code, containers = [], diagnosis, rivals = [] } = obstacle;
   const lack = [nameReason(code), diagnosis].filter(Boolean).join(": a node ");
   const names = rivals.filter((annotations) => proposal.sees(stackOf({ spec: { annotations } })));
   const users = [...new Set(names.map(({ name }) => `service ${name}`))];
+  if (proposal.sees(undefined)) users.push(...new Set(containers.map((it) => `container ${it}`)));
   return users.length === 0 ? lack : `${lack}; in use by ${nameSome(users)}`;
 }
 

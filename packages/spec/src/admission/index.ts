@@ -11,6 +11,7 @@ export {
 } from "./extension-fields.ts";
 export { findHandovers } from "./handovers.ts";
 export { adviseProtection, unmarkAdvice } from "./lost-anonymous.ts";
+export { listNewPorts, type NewPort } from "./new-ports.ts";
 export { findOwnFileRisks, listOwnData } from "./own-files.ts";
 export {
   type AdmissionFacts,
@@ -18,6 +19,7 @@ export {
   type AdmittedRpc,
   type FindObstacles,
   findProposedHome,
+  type HeldPort,
   type Obstacle,
   type PathAnswer,
   type Proposal,

@@ -11,6 +11,7 @@ import type {
   NodeSpec,
   PlannedChange,
   PlannedTask,
+  PortConfig,
   PromoteUpdateRequest,
   Resource,
   SecretSpec,
@@ -58,6 +59,8 @@ export interface AdmissionFacts {
   readonly silentNodeIds?: readonly string[] | undefined;
   /** What the nodes have at the paths that services gain. */
   readonly pathAnswers?: readonly PathAnswer[] | undefined;
+  /** The new host ports that containers outside the swarm hold. */
+  readonly heldPorts?: readonly HeldPort[] | undefined;
   /** A deployer's stacks. Its findings must not name the services of any other. */
   readonly stacks?: readonly string[] | undefined;
   /** The leader's time. */
@@ -84,6 +87,14 @@ export interface Obstacle {
   readonly diagnosis: string;
   /** The services whose tasks take the room or the port. */
   readonly rivals?: readonly ServiceSpec["annotations"][];
+  /** The containers outside the swarm that hold the port. */
+  readonly containers?: readonly string[];
+}
+
+export interface HeldPort {
+  readonly nodeId: string;
+  readonly port: PortConfig;
+  readonly container: string;
 }
 
 export interface PathAnswer {

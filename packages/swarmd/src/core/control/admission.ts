@@ -56,7 +56,10 @@ export function admit<Response extends Message>(
   request: Message,
   tx: WriteTransaction,
   context: Partial<
-    Pick<RequestContext, "missingImages" | "now" | "pathAnswers" | "principal" | "silentNodeIds">
+    Pick<
+      RequestContext,
+      "heldPorts" | "missingImages" | "now" | "pathAnswers" | "principal" | "silentNodeIds"
+    >
   > & { readonly isReplacement?: boolean },
   handle: () => Outcome<Response>,
 ): Outcome<Response> {
@@ -65,6 +68,7 @@ export function admit<Response extends Message>(
   const facts = {
     ...factsOf(request, context.principal),
     mayBeOvertaken: !context.isReplacement,
+    heldPorts: context.heldPorts,
     missingImages: context.missingImages,
     nowMs: context.now,
     pathAnswers: context.pathAnswers,

@@ -7,7 +7,7 @@ import type {
   UpdateClusterRequest,
   Version,
 } from "@swarmkit/proto/types";
-import type { PathAnswer } from "@swarmkit/spec/admission";
+import type { HeldPort, PathAnswer } from "@swarmkit/spec/admission";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome, Refusal } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -43,6 +43,8 @@ export interface ControlContext {
   readonly silentNodeIds?: readonly string[] | undefined;
   /** What the nodes have at the paths that services gain. */
   readonly pathAnswers?: readonly PathAnswer[] | undefined;
+  /** The new host ports that containers outside the swarm hold. */
+  readonly heldPorts?: readonly HeldPort[] | undefined;
   /** What was prepared for each change of a transaction. */
   readonly steps?: readonly Prepared[] | undefined;
   /**
@@ -83,6 +85,7 @@ export type Prepared = Pick<
   | "driverRefusal"
   | "signatures"
   | "missingImages"
+  | "heldPorts"
   | "pathAnswers"
   | "silentNodeIds"
   | "steps"

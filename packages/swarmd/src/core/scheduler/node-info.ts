@@ -110,6 +110,11 @@ export class NodeInfo {
     return this.#ports.has(key);
   }
 
+  /** Counts a port that something outside the swarm uses. */
+  holdPort(key: string): void {
+    addCount(this.#ports, key, 1);
+  }
+
   hasEnoughGeneric(request: GenericRequest): boolean {
     return this.#generic.hasEnough(request);
   }

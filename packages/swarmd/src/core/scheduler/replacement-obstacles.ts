@@ -1,8 +1,13 @@
 // Tells the admission rules where an update would stop a task, and the same node could not start its replacement.
 
-import { getCodec } from "@swarmkit/proto";
 import type { Node, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isOnNode, isTaskDirty, isWanted, meetsConstraints } from "@swarmkit/spec";
+import {
+  isOnNode,
+  isTaskDirty,
+  isWanted,
+  meetsConstraints,
+  publishedPortKey,
+} from "@swarmkit/spec";
 import type { FindObstacles, Obstacle, Proposal } from "@swarmkit/spec/admission";
 import { findDataNode } from "@swarmkit/spec/data-model";
 import { hostPorts } from "../model/host-ports.ts";
@@ -19,13 +24,16 @@ export const findReplacementObstacles: FindObstacles = (service, spec, proposal)
 
 /** Returns the service's tasks by the node on which they run, or for which they wait. */
 function groupByNode(service: Service, { state }: Proposal): ReadonlyMap<string, readonly Task[]> {
-  const tasks = state.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  const all = state.find("task", { by: "service", serviceId: service.id });
+  const tasks = all.filter(isWanted);
   const byNode = Map.groupBy(tasks, (it) => it.nodeId || (findDataNode(state, it)?.nodeId ?? ""));
   // A global service has no task on a lost or drained node, but gets one when the node returns.
-  for (const node of service.spec.global ? state.find("node", { by: "all" }) : []) {
+  const [model] = all;
+  if (model === undefined || !service.spec.global) return byNode;
+  const status = { ...model.status, state: "NEW" } as const;
+  for (const node of state.find("node", { by: "all" })) {
     if (byNode.has(node.id) || !meetsConstraints(service.spec.task, node)) continue;
-    const task = { id: node.id, serviceId: service.id, desiredState: "RUNNING" } as const;
-    byNode.set(node.id, [getCodec("Task").create(task)]);
+    byNode.set(node.id, [{ ...model, id: node.id, desiredState: "RUNNING", status }]);
   }
   return byNode;
 }
@@ -59,6 +67,8 @@ function judgeNode(
   const viable = [...running, ...waiting.filter((it) => place(it, info))];
   const next = viable.flatMap((it) => toNext(it) ?? []);
   for (const task of viable) if (!next.includes(task)) info.delete(task.id);
+  const held = proposal.facts.heldPorts?.filter(({ nodeId }) => nodeId === node.id) ?? [];
+  for (const { port } of held) info.holdPort(publishedPortKey(port));
   const blocked = next.find((it) => !viable.includes(it) && !place(it, info));
   const failed = blocked && nodeFilters(blocked).find((it) => !it.passes(info));
   if (blocked === undefined || failed === undefined) return undefined;
@@ -70,6 +80,12 @@ function judgeNode(
     rivals: failed.passes(new NodeInfo(node))
       ? others.filter((it) => competes(it, blocked, failed)).map((it) => it.serviceAnnotations)
       : [],
+    containers: held
+      .filter(
+        ({ port }) =>
+          failed.reason === "host-port" && hostPorts(blocked).includes(publishedPortKey(port)),
+      )
+      .map(({ container }) => container),
   };
 }
 

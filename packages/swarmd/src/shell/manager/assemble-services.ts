@@ -32,7 +32,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
   const images = new ImageApi(view, mayHaveEngine ? engineSocketOf(flags) : undefined);
   const blobs = new BlobApi({ ...parts.blobs, view });
-  const { exchanges, inspectPaths, requestReports } = leaderServices;
+  const { exchanges, inspectPaths, inspectPorts, requestReports } = leaderServices;
   const control = new ControlApi({
     store,
     roots,
@@ -40,6 +40,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     images,
     blobs,
     inspectPaths,
+    inspectPorts,
     requestReports,
     context,
   });

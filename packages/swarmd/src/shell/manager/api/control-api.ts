@@ -13,9 +13,12 @@ import type {
 import {
   type AdmissionFacts,
   type AdmittedChange,
+  type HeldPort,
   listNewPaths,
+  listNewPorts,
   listUnusedData,
   type NewPath,
+  type NewPort,
   type PathAnswer,
   readIntent,
   restoresPushedImage,
@@ -57,6 +60,7 @@ export interface ControlApiOptions {
   /** Returns the IDs of the nodes that have not reported. */
   requestReports(unused: readonly UnusedData[]): Promise<readonly string[]>;
   inspectPaths(paths: readonly NewPath[]): Promise<readonly PathAnswer[]>;
+  inspectPorts(ports: readonly NewPort[]): Promise<readonly HeldPort[]>;
   /** Returns the current context. Called for each request. */
   context(): ControlContext;
 }
@@ -187,12 +191,14 @@ export class ControlApi {
     given: AdmissionFacts,
     skipsPaths: boolean | undefined = given.intent?.isReviewed,
   ): Promise<AdmissionFacts> {
-    const { blobs, context, inspectPaths, requestReports, store } = this.#options;
+    const { blobs, context, inspectPaths, inspectPorts, requestReports, store } = this.#options;
     const unused = given.intent?.isReviewed ? [] : listUnusedData(store.view(), changes);
     const silentNodeIds = unused.length === 0 ? [] : await requestReports(unused);
     const paths = skipsPaths ? [] : listNewPaths(store.view(), changes, given);
     const pathAnswers = paths.length === 0 ? [] : await inspectPaths(paths);
-    const known = { ...given, nowMs: context().now, pathAnswers, silentNodeIds };
+    const ports = skipsPaths ? [] : listNewPorts(store.view(), changes, given);
+    const heldPorts = ports.length === 0 ? [] : await inspectPorts(ports);
+    const known = { ...given, nowMs: context().now, heldPorts, pathAnswers, silentNodeIds };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
     return { ...known, missingImages: (await blobs.findMissingImages()).digests };
   }
@@ -219,23 +225,26 @@ export class ControlApi {
           createService ?? stageService ?? updateService ?? restoreService ?? {},
         );
         const prepared = signatures && (await this.#prepare(signatures));
-        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
+        const { heldPorts, missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
           [need.change],
           { intent, stacks },
           own?.isReviewed,
         );
-        return { ...prepared, missingImages, pathAnswers, silentNodeIds };
+        return { ...prepared, heldPorts, missingImages, pathAnswers, silentNodeIds };
       }
       case "steps": {
         const changes = need.request.changes.slice(0, transactionChangesMax);
         const steps: Prepared[] = [];
         for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
         const intent = readIntent(need.request);
-        const { missingImages, pathAnswers, silentNodeIds } = await this.factsFor(changes, {
-          intent,
-          stacks,
-        });
-        return { steps, missingImages, pathAnswers, silentNodeIds };
+        const { heldPorts, missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
+          changes,
+          {
+            intent,
+            stacks,
+          },
+        );
+        return { steps, heldPorts, missingImages, pathAnswers, silentNodeIds };
       }
       case "driver":
         return { driverRefusal: await secrets.check(need.driver) };

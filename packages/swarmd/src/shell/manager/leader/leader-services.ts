@@ -2,7 +2,7 @@
 // performs I/O. Logic that needs only the store and a timer is a component (core/leader/components.ts).
 
 import { randomBytes } from "node:crypto";
-import type { NewPath, PathAnswer, UnusedData } from "@swarmkit/spec/admission";
+import type { HeldPort, NewPath, NewPort, PathAnswer, UnusedData } from "@swarmkit/spec/admission";
 import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
 import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
 import { RepositoryPlanner } from "../../../core/backups/repository-planner.ts";
@@ -41,6 +41,7 @@ import { RepositoryApi } from "../backups/repository-api.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { CopyService } from "../local-data/copy-service.ts";
+import { inspectPorts } from "../local-data/inspect-ports.ts";
 import type { CallNode } from "../local-data/node-volumes.ts";
 import { inspectPaths, requestReports } from "../local-data/request-reports.ts";
 import { createSurveyRunner } from "../local-data/survey-paths.ts";
@@ -92,6 +93,7 @@ export class LeaderServices implements LeaderService {
   readonly problems: ProblemApi;
   readonly nodeGroups: NodeGroupApi;
   readonly inspectPaths: (paths: readonly NewPath[]) => Promise<readonly PathAnswer[]>;
+  readonly inspectPorts: (ports: readonly NewPort[]) => Promise<readonly HeldPort[]>;
   readonly requestReports: (unused: readonly UnusedData[]) => Promise<readonly string[]>;
   readonly #store: StoreClient;
   readonly #ids: IdSource;
@@ -133,6 +135,7 @@ export class LeaderServices implements LeaderService {
     this.notify = new NotifyApi({ store, ids, log });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
     this.inspectPaths = (paths) => inspectPaths({ clock, callNode: callOverExchange }, paths);
+    this.inspectPorts = (ports) => inspectPorts({ clock, callNode: callOverExchange }, ports);
     this.requestReports = (unused) => requestReports({ clock, callNode: callOverExchange }, unused);
     const surveys = createSurveyRunner({ store, clock, callNode: callOverExchange });
     const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains, surveys];
