@@ -113,6 +113,11 @@ test.each([
     860186,
     "wait 1; safe; file accept web /a=spare image=store; file yes web replicas=0; flags yes web /c=part; docker web replicas=1; wait 6; file accept web canary=1 image=store; crash web; backup web; restore accept web first",
   ],
+  [
+    "a new leader keeps the note of a mount whose task has yet to report its start",
+    870305,
+    "wait 1; safe; file accept db /a=own; wait 4; docker db /c=./media; after 1 new-leader; writing file yes db rollback",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

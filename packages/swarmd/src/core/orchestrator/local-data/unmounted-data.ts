@@ -7,6 +7,7 @@ import {
   listCopies,
   listDirectories,
   listLaterData,
+  listMounted,
   listMountings,
   listSlotRecords,
   type Mounting,
@@ -103,7 +104,15 @@ export function reviewMounts(store: Batch): void {
     if (!isEqual(mountsOf(before), mountsOf(service)))
       compareMounts(store, before, service, { keepsRecords: true });
   }
-  for (const key of listGoneData(store))
+  const gone = listGoneData(store);
+  // A task that has stopped before it could report its start may have written files that its node has yet to report.
+  const tasks = gone.length > 0 ? store.find("task", { by: "all" }) : [];
+  const mounted = new Set(
+    tasks.flatMap((task) =>
+      listMounted(task).map(({ name }) => unmountedKey(name, task.serviceAnnotations.name)),
+    ),
+  );
+  for (const key of gone.filter((it) => !mounted.has(it)))
     store.update((tx) => removeRecord(tx, unmountedRecords, key));
 }
 
