@@ -65,7 +65,7 @@ test("so does a move after an update, and the advice says to power the node off"
 test("a drain does not give the task up", async () => {
   const { world, host } = await start(share);
   await lose(world, host);
-  await world.run({ line: `node drain -d --move-volumes ${host}` });
+  await world.ctl(`node drain --move-volumes ${host}`);
   await world.wait(30_000);
   expect(world.list().map((it) => it.host)).toEqual([]);
 });
