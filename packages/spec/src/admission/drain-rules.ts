@@ -4,7 +4,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
-import { bindingsOf, waitsForNode } from "../local-data/bindings.ts";
+import { bindingsOf, staysOnNode } from "../local-data/bindings.ts";
 import {
   declinesStickyVolumes,
   findHome,
@@ -124,8 +124,8 @@ function findSeparated(task: Task, node: Node, state: SwarmState): Objection | u
     left === undefined
       ? "use --move-volumes to move the data with it"
       : `to move it, ${isChosen ? adviseOnChoice(left, "NODE") : `stop its writes, copy ${left} and its other data to another node, and run 'swarmctl service move ${name} NODE --no-copy'`}`;
-  const waits = left !== undefined || waitsForNode(state, task);
-  if (data.length > 0 && data.every((it) => it.isFree) && !waits)
+  const waits = left !== undefined || staysOnNode(state, task);
+  if (data.every((it) => it.isFree) && !waits)
     return data.some((it) => it.isUnused && it.role !== "scratch")
       ? {
           reason: `${name} has no files yet, so it moves; if it writes some as it stops, it waits for ${nodeName(node)} instead`,

@@ -32,12 +32,14 @@ import { placeLaterData } from "./later-data.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
 import { findMovedWriter, listPathPeers } from "./path-peers.ts";
 import {
+  guardsRemoteWrites,
   isContested,
   type Place,
   placeAnonymous,
   placeContested,
   placeDirectories,
   placeDirectory,
+  placeRemoteWriter,
   placeSlot,
   placeVolume,
 } from "./places.ts";
@@ -165,16 +167,27 @@ export function waitsForNode(state: SwarmState, user: VolumeUser | Task): boolea
   const service = state.get("service", user.serviceId);
   if (service === undefined || !isSticky(state, service)) return false;
   if (!isStickyByProtection(state, service.spec)) return true;
-  const ties = bindingsOf(state, user).filter(
-    ({ isFree, isWritable, kind }) => isWritable && !isFree && kind !== "anonymous",
-  );
+  const ties = listTies(state, user).map(({ place }) => place);
+  if (guardsRemoteWrites(state, user)) ties.push(placeSlot(state, user));
   // A task that was replaced while its mounts were unused cannot write to the data that its slot has now.
   const lostOn =
     "status" in user &&
     !isWanted(user) &&
     isNodeLost(state.get("node", user.nodeId)) &&
     user.nodeId;
-  return ties.some(({ place }) => !lostOn || (place?.nodeId ?? lostOn) === lostOn);
+  return ties.some((place) => !lostOn || (place?.nodeId ?? lostOn) === lostOn);
+}
+
+/** Whether the replica waits even for a node that has stopped its task, which remote volumes give it no reason to. */
+export function staysOnNode(state: SwarmState, user: VolumeUser): boolean {
+  const mayLeave = guardsRemoteWrites(state, user) && listTies(state, user).length === 0;
+  return !mayLeave && waitsForNode(state, user);
+}
+
+function listTies(state: SwarmState, user: VolumeUser): readonly Binding[] {
+  return bindingsOf(state, user).filter(
+    ({ isFree, isWritable, kind }) => isWritable && !isFree && kind !== "anonymous",
+  );
 }
 
 /**
@@ -309,6 +322,8 @@ function listDeciding(
   const local = ties.filter((it) => !isOnShare(it.directory) || it.place?.doubt !== undefined);
   const firm = (local.length > 0 ? local : ties).flatMap(({ place }) => place ?? []);
   if (firm.length > 0 || home !== undefined) return [...firm, ...(home ? [home] : [])];
+  const writer = placeRemoteWriter(state, user);
+  if (writer !== undefined) return [writer];
   const free = bindings.filter(({ isFree }) => isFree);
   const fallback =
     free.find(({ location }) => location)?.place ??
@@ -316,6 +331,6 @@ function listDeciding(
     placeDirectories(state, user);
   if (fallback === undefined) return [];
   return [
-    free.length > 0 && !waitsForNode(state, user) ? { ...fallback, isRequired: false } : fallback,
+    free.length > 0 && !staysOnNode(state, user) ? { ...fallback, isRequired: false } : fallback,
   ];
 }

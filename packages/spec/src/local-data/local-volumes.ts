@@ -5,8 +5,9 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import { backupPolicy } from "../policies/backup-policies.ts";
 import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
+import { stopAfterPolicy } from "../policies/container-policies.ts";
 import { protectDataRow, readSetting } from "../policies/defaults.ts";
-import { isPolicySet, readPolicy } from "../policies/policy.ts";
+import { isPolicySet, type Labeled, readPolicy } from "../policies/policy.ts";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { roleOf } from "./protection.ts";
 
@@ -39,6 +40,19 @@ export function isLocalVolume({ source, type, volumeOptions }: Mount): boolean {
 /** Whether a volume with this driver and these options keeps its data on its node. */
 export function isOnDisk(driver: string, options: Readonly<Record<string, string>>): boolean {
   return ["", "local"].includes(driver) && !notOnDisk.test(options["type"] ?? "");
+}
+
+/** Whether the mount is a named volume on a network share or of a plugin. A cluster volume states its own sharing. */
+export function isRemoteVolume(mount: Mount): boolean {
+  const isTmpfs = mount.volumeOptions?.driverConfig?.options["type"] === "tmpfs";
+  return mount.type === "VOLUME" && mount.source !== "" && !isLocalVolume(mount) && !isTmpfs;
+}
+
+/** Returns the remote volumes on which a task that its node cannot stop would be a second writer. */
+export function listRemoteWrites(labels: Labeled, { container }: TaskSpec): readonly Mount[] {
+  return (container?.mounts ?? [])
+    .filter((it) => isRemoteVolume(it) && !it.readonly && roleOf(labels, it) === undefined)
+    .filter(() => !isPolicySet(stopAfterPolicy, labels));
 }
 
 export function hasDriverSettings({ volumeOptions }: Mount): boolean {
@@ -100,13 +114,16 @@ export function writesLocalData(
   return container?.mounts.some((it) => isLocalData(it, isProtected)) === true;
 }
 
-/** Returns the mounts through which the service writes data on its host, without its scratch space. */
+/** Returns the mounts through which the service writes data on its host, without its scratch space. Protection adds its remote writes. */
 export function listDataMounts(
   spec: Pick<ServiceSpec, "annotations" | "task">,
   isProtected = false,
 ): readonly Mount[] {
   const mounts = spec.task.container?.mounts ?? [];
-  return mounts.filter((it) => isLocalData(it, isProtected) && roleOf(spec, it) !== "scratch");
+  const local = mounts.filter(
+    (it) => isLocalData(it, isProtected) && roleOf(spec, it) !== "scratch",
+  );
+  return isProtected ? [...local, ...listRemoteWrites(spec, spec.task)] : local;
 }
 
 /** The service's own policy decides, then the protection of its data, its backup schedule, and the swarm's default. */

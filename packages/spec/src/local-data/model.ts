@@ -83,7 +83,7 @@ export {
   toSurveyKey,
 } from "./path-surveys.ts";
 export { adviseOnChoice, describeLeftUser, listPathUsers } from "./path-users.ts";
-export { describeDoubt, type Place } from "./places.ts";
+export { describeDoubt, guardsRemoteWrites, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
 export { selectRedisLines } from "./redis-files.ts";
 export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";

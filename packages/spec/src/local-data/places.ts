@@ -2,7 +2,7 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
-import { isNodeInvalid, takesTasks } from "../fitness/judge-fitness.ts";
+import { isNodeInvalid, isNodeLost, takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { isOneOff } from "../records/one-offs.ts";
@@ -33,9 +33,10 @@ import {
   listDirectoryMounts,
   locateDirectories,
 } from "./directory-locator.ts";
-import { isStickyByProtection, protectsPlace } from "./protection.ts";
+import { listRemoteWrites } from "./local-volumes.ts";
+import { findLabels, isStickyByProtection, protectsPlace } from "./protection.ts";
 import { awaitsSlotNode, findSlotNodeId, isSticky } from "./slot-locator.ts";
-import { formatDoubt, rivalFilesDoubt } from "./task-moves.ts";
+import { formatDoubt, hasStopped, rivalFilesDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
@@ -200,6 +201,22 @@ export function placeSlot(state: SwarmState, user: VolumeUser): Place | undefine
   const nodeId = service && findSlotNodeId(state, service, user.slot);
   if (service === undefined || nodeId === undefined) return undefined;
   return toPlace(state, nodeId, awaitsSlotNode(state, service, user.slot));
+}
+
+/** Whether protection keeps a replica's next task from starting until this one is known to have stopped. */
+export function guardsRemoteWrites(state: SwarmState, user: VolumeUser): boolean {
+  const labels = findLabels(state, user);
+  return listRemoteWrites(labels, user.spec).length > 0 && isStickyByProtection(state, labels);
+}
+
+/** Any node can mount a remote volume, so it binds a replica only to a lost node on which its task may still be writing. */
+export function placeRemoteWriter(state: SwarmState, user: VolumeUser): Place | undefined {
+  const last = guardsRemoteWrites(state, user) ? placeSlot(state, user) : undefined;
+  if (last === undefined || !isNodeLost(state.get("node", last.nodeId))) return undefined;
+  const tasks = state
+    .find("task", { by: "slot", serviceId: user.serviceId, slot: user.slot })
+    .filter(({ nodeId }) => nodeId === last.nodeId);
+  return tasks.length > 0 && tasks.every(hasStopped) ? undefined : { ...last, isRequired: true };
 }
 
 /** An anonymous volume exists only with the task that has created it. */

@@ -13,10 +13,10 @@ import { bindingsOf } from "./bindings.ts";
 import { listMounted } from "./data.ts";
 import { hostPathOf, isWithin, toHostName } from "./directories.ts";
 import { isOnDiskOf } from "./directory-locator.ts";
-import { isLocalVolume } from "./local-volumes.ts";
+import { isRemoteVolume } from "./local-volumes.ts";
 import { findLabels, protectsPlace, roleOf } from "./protection.ts";
 import { listMountsOf } from "./roles.ts";
-import { hasStarted, moveMarkerOf } from "./task-moves.ts";
+import { hasStarted, hasStopped, moveMarkerOf } from "./task-moves.ts";
 
 export interface SilentWriter extends Finding {
   readonly code: "second-writer";
@@ -66,12 +66,12 @@ function awaitsLease(state: SwarmState, task: Task): boolean {
   return isFenced(task) && isPolicySet(stopAfterPolicy, findLabels(state, task));
 }
 
-/** The leader rejects and orphans tasks without their node. Once a later task has started, there is nothing left to prevent. */
+/** Once a later task has started, there is nothing left to prevent. */
 function mayStillRun(state: SwarmState, task: Task): boolean {
   const { meta, serviceId, slot, status } = task;
   if (compareTaskStates(status.state, "ASSIGNED") < 0 || task.desiredState === "READY")
     return false;
-  if (["COMPLETE", "FAILED", "SHUTDOWN"].includes(status.state)) return false;
+  if (hasStopped(task)) return false;
   // No other node takes over a global task.
   if (moveMarkerOf(task) === "abandoned" || (slot === 0 && !task.jobIteration)) return false;
   const createdAt = meta.createdAt?.seconds ?? 0;
@@ -80,7 +80,7 @@ function mayStillRun(state: SwarmState, task: Task): boolean {
     .some((it) => hasStarted(it) && (it.meta.createdAt?.seconds ?? 0) > createdAt);
 }
 
-/** A path counts as a share until its node has said otherwise. A cluster volume states its own sharing. */
+/** A path counts as a share until its node has said otherwise. */
 function listSharedStorage(state: SwarmState, task: Task): readonly Mount[] {
   const labels = findLabels(state, task);
   if (!protectsPlace(state, labels)) return [];
@@ -88,8 +88,6 @@ function listSharedStorage(state: SwarmState, task: Task): readonly Mount[] {
     .filter(({ isFree, kind, role }) => kind === "path" && role === undefined && !isFree)
     .filter(({ name }) => !isOnDiskOf(state, name, task.nodeId))
     .flatMap((it) => listMountsOf(task, it));
-  const volumes = (task.spec.container?.mounts ?? [])
-    .filter((it) => it.type === "VOLUME" && it.source !== "" && !isLocalVolume(it))
-    .filter((it) => it.volumeOptions?.driverConfig?.options["type"] !== "tmpfs");
+  const volumes = task.spec.container?.mounts.filter(isRemoteVolume) ?? [];
   return [...paths, ...volumes].filter((it) => !it.readonly && roleOf(labels, it) === undefined);
 }

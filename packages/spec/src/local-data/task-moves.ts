@@ -119,3 +119,8 @@ export function hasStarted(task: Task): boolean {
   const isStarted = ["STARTING", "RUNNING", "COMPLETE", "FAILED"].includes(task.status.state);
   return isStarted && moveMarkerOf(task) !== "abandoned" && !isHeld(task);
 }
+
+/** Whether the task's node has reported its end. The leader rejects and orphans tasks without their node. */
+export function hasStopped({ status }: Task): boolean {
+  return ["COMPLETE", "FAILED", "SHUTDOWN"].includes(status.state);
+}

@@ -1,6 +1,7 @@
 // Explains the tasks that wait for the node with their data, or that run without that data.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { nameRisk } from "../admission/risks.ts";
 import type { BackupStatus } from "../backups/index.ts";
 import { formatTime } from "../docker/time.ts";
 import { describeLeftData } from "../events/index.ts";
@@ -23,7 +24,7 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
-import { isLocalVolume, listDataMounts } from "../local-data/local-volumes.ts";
+import { isLocalVolume, listDataMounts, listRemoteWrites } from "../local-data/local-volumes.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
@@ -35,6 +36,7 @@ import {
 } from "../local-data/task-moves.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { adviseOnReason, hasReason } from "../placement/reasons.ts";
+import { splitMark } from "../pods/members.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { writerObstacles } from "../records/one-offs.ts";
@@ -74,9 +76,10 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
       why,
       remedy: `make that node available again, or ${isAwaitingLostNode(task) ? powerOff : ""}run 'swarmctl stack deploy --home NODE'`,
     };
-  // Nothing identifies the volumes that are named after a node.
+  // Nothing identifies the volumes that are named after a node, or the host that has mounted a remote one.
   const rejoin =
-    listVolumeMounts(task).length > 0 || readAwaitedPath(task) !== undefined
+    (listVolumeMounts(task).length > 0 && formatConsent(task) === "") ||
+    readAwaitedPath(task) !== undefined
       ? "and the task finds its data"
       : `and run 'swarmctl service move ${placeName(task, false)} HOST --no-copy'`;
   if (hasReason(err, "missing-files"))
@@ -308,9 +311,20 @@ function adviseOnMove(task: Task, isDataLost: boolean): string {
       : "move its data with 'swarmctl node drain --move-volumes'";
   }
   const move = `swarmctl service move ${placeName(task, false)} NODE`;
+  const consent = formatConsent(task);
+  if (isDataLost && consent !== "" && listVolumeMounts(task).length === 0)
+    return `run '${move} --no-copy${consent}' to start it there on the same storage`;
   return isDataLost
-    ? `restore a backup, or as a last resort, run '${move} --no-copy' to start it elsewhere without its data`
+    ? `restore a backup, or as a last resort, run '${move} --no-copy${consent}' to start it elsewhere without its data`
     : `run '${move}' to move it with its data`;
+}
+
+/** Returns the flags, after a space, that give up a task on remote volumes. Empty if it writes to none. */
+function formatConsent({ serviceAnnotations: annotations, spec }: Task): string {
+  return listRemoteWrites({ annotations }, spec)
+    .map(({ target }) => nameRisk("share", annotations.name, splitMark(target)[1]))
+    .map((risk) => ` --accept-risk ${formatShellLine([risk])}`)
+    .join("");
 }
 
 export function describeBackupTime(timeMs: number, nowMs: number): string {

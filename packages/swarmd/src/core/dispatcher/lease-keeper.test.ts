@@ -186,15 +186,20 @@ function listStarted(world: StatefulWorld): readonly string[] {
 
 const nfs = { driverConfig: { name: "local", options: { type: "nfs" } } };
 
-test.each<[string, DeepPartial<ServiceSpec["task"]>]>([
+test.each<[string, DeepPartial<ServiceSpec["task"]>, Record<string, string>?]>([
   ["no restarts", { restart: { condition: "NONE" } }],
   ["a bind mount", { container: { mounts: [{ type: "BIND", source: "/mnt/nas", target: "/d" }] } }],
   [
     "an NFS volume",
     { container: { mounts: [{ type: "VOLUME", source: "d", target: "/d", volumeOptions: nfs }] } },
   ],
-])("a task with %s fails over when its lease expires", (_, task) => {
-  const { world, leader, id } = deploy(toSpec(fenced, { task }));
+  [
+    "a protected NFS volume",
+    { container: { mounts: [{ type: "VOLUME", source: "d", target: "/d", volumeOptions: nfs }] } },
+    { "protect-data": "true" },
+  ],
+])("a task with %s fails over when its lease expires", (_, task, policies = {}) => {
+  const { world, leader, id } = deploy(toSpec({ ...fenced, ...policies }, { task }));
   world.setNode("node-1", { state: "DOWN" });
   leader.advance(waitMs - 1000);
   expect(listStarted(world)).toEqual([]);

@@ -34,7 +34,7 @@ import {
   type ServicePlan,
 } from "./service-plan.ts";
 import { StepwisePlans } from "./stepwise-plans.ts";
-import { leavesUnusedData, needsRestart } from "./task-health.ts";
+import { leavesWhileWriting, needsRestart } from "./task-health.ts";
 import { chooseCanaries } from "./update/choose-canaries.ts";
 import { UpdateSupervisor } from "./update/update-supervisor.ts";
 import { addTaskAsItIs } from "./writes.ts";
@@ -166,7 +166,7 @@ export class Orchestrator implements Component {
     const isInvalid = isNodeInvalid(store.get("node", nodeId));
     if (isSame && !isInvalid) return;
     for (const task of store.find("task", { by: "node", nodeId })) {
-      if (isInvalid ? needsRestart(store, task) : leavesUnusedData(store, task))
+      if (isInvalid ? needsRestart(store, task) : leavesWhileWriting(store, task))
         this.#toRestart.add(task.id);
     }
   }

@@ -2,7 +2,7 @@
 
 import type { Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
-import { bindingsOf } from "@swarmkit/spec/data-model";
+import { bindingsOf, guardsRemoteWrites } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { isUnhealthy } from "@swarmkit/spec/health";
 import { findServiceOf } from "@swarmkit/spec/in-force";
@@ -35,16 +35,19 @@ export function needsRestart(view: ReadView, task: Task): boolean {
 }
 
 /**
- * Whether a replica must leave its node because of its constraints, and may still write its first files. The constraint
- * enforcer's rejection would start the replacement before those are known.
+ * Whether a replica must leave its node because of its constraints, and may still write its first files, or to a remote
+ * volume. The constraint enforcer's rejection would start the replacement before the task has stopped.
  */
-export function leavesUnusedData(view: ReadView, task: Task): boolean {
+export function leavesWhileWriting(view: ReadView, task: Task): boolean {
   if (task.slot === 0 || !task.spec.container?.mounts.length) return false;
   const [node, service] = [view.get("node", task.nodeId), findServiceOf(view, task)];
   if (!node || !service || !isServing(view, task) || node.spec.availability !== "ACTIVE")
     return false;
   if (meetsConstraints(service.spec.task, node)) return false;
-  return bindingsOf(view, task).some((it) => it.isWritable && it.isUnused);
+  return (
+    guardsRemoteWrites(view, task) ||
+    bindingsOf(view, task).some((it) => it.isWritable && it.isUnused)
+  );
 }
 
 /** Whether the task has been told to stop but may still be running. */

@@ -28,6 +28,7 @@ import {
   readPolicy,
   replaceAfterPolicy,
   stickyVolumesPolicy,
+  stopAfterPolicy,
 } from "@swarmkit/spec/policies";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
@@ -64,6 +65,7 @@ const waitPolicies: readonly Policy[] = [
   protectDataPolicy,
   replaceAfterPolicy,
   stickyVolumesPolicy,
+  stopAfterPolicy,
 ];
 
 function differ({ annotations: before }: Labeled, { annotations: after }: Labeled): boolean {

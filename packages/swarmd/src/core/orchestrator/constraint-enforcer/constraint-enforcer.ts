@@ -4,6 +4,8 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isOnNode, meetsConstraints } from "@swarmkit/spec";
+import { guardsRemoteWrites } from "@swarmkit/spec/data-model";
+import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
@@ -62,9 +64,15 @@ function rejectMisplaced(store: Batch, nodeId: string, now: Millis): void {
 /** Older tasks have priority for the node's resources. */
 function findMisplaced(view: ReadView, node: Node): readonly Task[] {
   const allowance = new NodeAllowance(node.description?.resources);
+  // The orchestrator stops these when the node returns, so that their replacements wait for that.
+  const isAwaited = (task: Task): boolean =>
+    isNodeLost(node) &&
+    task.slot > 0 &&
+    task.status.state === "RUNNING" &&
+    guardsRemoteWrites(view, task);
   return view
     .find("task", { by: "node", nodeId: node.id })
-    .filter(isEnforceable)
+    .filter((task) => isEnforceable(task) && !isAwaited(task))
     .sort(compareByCreation)
     .filter((task) => !isWellPlaced(view, node, task) || !allowance.claim(task));
 }
