@@ -55,6 +55,7 @@ test.each([
   [["service update -d db --env-add A=1"]],
   [["service update -d db --constraint-add node.hostname!=HOST"]],
   [["service scale -d db=0", "service scale -d db=1"]],
+  [["service rm db", `service create -d --name db ${nfs} box`]],
   [["node drain HOST"]],
   [["node drain --move-volumes HOST"]],
 ])("%j does not end the wait, but the node's return does", async (lines) => {
@@ -120,10 +121,19 @@ test("it does not wait for a node that has reported the stop", async () => {
   expect(listHosts(world)).toHaveLength(1);
 });
 
+test("nor does a service that was removed before the node was lost", async () => {
+  const { world, host } = await start(nfs);
+  await world.ctl("service rm db");
+  await lose(world, host);
+  await world.ctl(`service create -d --name db ${nfs} box`);
+  expect(listHosts(world)).toHaveLength(1);
+});
+
 test.each([
   [nfs, []],
   [nfs, ["service update -d db --env-add A=1"]],
   [nfs, ["node rm --force HOST"]],
+  [nfs, ["service rm db", `service create -d --name db ${nfs} box`]],
   [withEmpty, []],
   [withEmpty, ["node rm --force HOST"]],
 ])("with %s after %j, the advice of 'task why' works", async (flags, lines) => {

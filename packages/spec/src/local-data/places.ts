@@ -35,7 +35,7 @@ import {
 } from "./directory-locator.ts";
 import { listRemoteWrites } from "./local-volumes.ts";
 import { findLabels, isStickyByProtection, protectsPlace } from "./protection.ts";
-import { awaitsSlotNode, findSlotNodeId, isSticky } from "./slot-locator.ts";
+import { awaitsSlotNode, findSlotNodeId, findSlotRecord, isSticky } from "./slot-locator.ts";
 import { formatDoubt, hasStopped, rivalFilesDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
@@ -211,12 +211,18 @@ export function guardsRemoteWrites(state: SwarmState, user: VolumeUser): boolean
 
 /** Any node can mount a remote volume, so it binds a replica only to a lost node on which its task may still be writing. */
 export function placeRemoteWriter(state: SwarmState, user: VolumeUser): Place | undefined {
-  const last = guardsRemoteWrites(state, user) ? placeSlot(state, user) : undefined;
+  const service = guardsRemoteWrites(state, user) ? findServiceOf(state, user) : undefined;
+  const last =
+    service?.spec.replicated && findSlotRecord(state, service.spec.annotations.name, user.slot);
   if (last === undefined || !isNodeLost(state.get("node", last.nodeId))) return undefined;
   const tasks = state
-    .find("task", { by: "slot", serviceId: user.serviceId, slot: user.slot })
+    .find("task", { by: "slot", serviceId: last.serviceId, slot: user.slot })
     .filter(({ nodeId }) => nodeId === last.nodeId);
-  return tasks.length > 0 && tasks.every(hasStopped) ? undefined : { ...last, isRequired: true };
+  // The record may be a removed service's, whose data only its tasks show. The service's own tasks may have been reaped.
+  const mayWrite =
+    tasks.some((it) => !hasStopped(it) && guardsRemoteWrites(state, it)) ||
+    (tasks.length === 0 && last.serviceId === user.serviceId);
+  return mayWrite ? toPlace(state, last.nodeId, true) : undefined;
 }
 
 /** An anonymous volume exists only with the task that has created it. */
