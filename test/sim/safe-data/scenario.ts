@@ -328,9 +328,10 @@ export class Scenario {
 
   #hasWriter(host: string, path: string): boolean {
     const running = this.world.hosts.find(({ name }) => name === host)?.listRunning() ?? [];
+    const users = running.filter((it) => it.spec.container?.mounts.some((m) => m.source === path));
     return this.world.replicas.sights
       .filter((it) => it.isWritable && it.host === host && it.location === path)
-      .some(({ serviceId }) => running.some((it) => it.serviceId === serviceId));
+      .some(({ serviceId }) => users.some((it) => it.serviceId === serviceId));
   }
 
   #rename(host: string, from: string, to: string): void {
