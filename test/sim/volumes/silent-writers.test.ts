@@ -62,6 +62,15 @@ test("so does a move after an update, and the advice says to power the node off"
   expect(stderr).toContain(consent);
 });
 
+test("the choice of the share's path is refused, since the replica would go on waiting", async () => {
+  const { world, host, other } = await start(share);
+  await lose(world, host);
+  const { exitCode, stderr } = await world.run({
+    line: `volume choose /mnt/share/db --node ${other}`,
+  });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("move db.1 NODE --no-copy")]);
+});
+
 test("a drain does not give the task up", async () => {
   const { world, host } = await start(share);
   await lose(world, host);

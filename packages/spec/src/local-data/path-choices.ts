@@ -1,13 +1,13 @@
 // Decides what the choice of a node's directory changes.
 
-import type { Finding, Node } from "@swarmkit/proto/types";
+import type { Finding, Node, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isEqual } from "../equal.ts";
 import { isNodeLost } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { bindingsOf } from "./bindings.ts";
+import { type Binding, bindingsOf } from "./bindings.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
@@ -49,6 +49,19 @@ export function findSpelling(state: SwarmState, typed: string): string {
   );
   if (mounted.includes(typed)) return typed;
   return mounted.find((it) => isWithin(it, typed) && isWithin(typed, it)) ?? typed;
+}
+
+/** Every node has the same files on a share, so no choice releases a replica that waits there for a lost node. */
+export function findWaitingOnShare(state: SwarmState, path: string): Task | undefined {
+  const awaitsLostNode = ({ directory, name, place }: Binding): boolean =>
+    name === path &&
+    isOnShare(directory) &&
+    place?.isRequired === true &&
+    isNodeLost(state.get("node", place.nodeId));
+  return [...new Set(listDirectories(state, path).map(({ service }) => service))]
+    .flatMap((name) => state.find("service", { by: "name", name }))
+    .flatMap(({ id }) => state.find("task", { by: "service", serviceId: id }))
+    .find((it) => isWanted(it) && it.slot > 0 && bindingsOf(state, it).some(awaitsLostNode));
 }
 
 export function choosePath(state: SwarmState, path: string, node: Node): PathChoice {

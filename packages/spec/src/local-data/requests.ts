@@ -23,7 +23,7 @@ import { findUnmovedService } from "./given-up.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
-import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
+import { choosePath, findSpelling, findWaitingOnShare, relocatePath } from "./path-choices.ts";
 import { surveyRecords } from "./path-surveys.ts";
 import { describeLeftUser, listFollowers } from "./path-users.ts";
 import {
@@ -246,6 +246,13 @@ function chooseDirectory(
   const name = findSpelling(state, typed);
   const { directories, leftHostnames, surveys } = choosePath(state, name, node);
   const rival = chooseRival(state, name, node);
+  const waiting = rival ? undefined : findWaitingOnShare(state, name);
+  if (waiting !== undefined) {
+    const key = `${waiting.serviceAnnotations.name}.${waiting.slot}`;
+    const why = `it is on a share, and ${key} waits because its lost node may still write there`;
+    const remedy = `power that node off, and run 'swarmctl service move ${key} NODE --no-copy'`;
+    return deny("copy-unusable", name, why, remedy);
+  }
   if (rival === undefined && directories.size + surveys.size + leftHostnames.length === 0) {
     const why = "no task has had that path on the node, or is waiting for a choice";
     const remedy =
