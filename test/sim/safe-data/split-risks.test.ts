@@ -94,3 +94,32 @@ test("a replica that has shared the first one's copy has none to return to", asy
   const spread = `service update web -d --replicas 2 ${apart}`;
   expect(await refusalOf([...lines, spread])).toContain(consent);
 });
+
+const writer = (flags: string) => reader(flags).replace(":ro", "");
+const perNode = "--replicas 2 --replicas-max-per-node 1";
+
+test.each([
+  ["a global service", [...one, writer(global)]],
+  ["a global service, marked as shared", [...one, writer(`${global} ${shared}`)]],
+  ["a standalone container's files", ["docker", writer(global)]],
+  ["one replica per node", [...one, writer(perNode)]],
+])("a writable mount needs consent to lack provided files: %s", async (_, lines) => {
+  const refusal = await refusalOf(lines);
+  expect(refusal).toContain("web would lack the files of volume own");
+  expect(refusal).toContain(consent);
+});
+
+test.each([
+  ["an import for each node", [...all, writer(global)]],
+  ["one replica on an import", [...one, writer("")]],
+  [
+    "its own data on fewer nodes",
+    [
+      writer(`${global} --constraint node.hostname!=h3`),
+      "write",
+      "service update web -d --constraint-rm node.hostname!=h3",
+    ],
+  ],
+])("a writable mount needs no consent for %s", async (_, lines) => {
+  expect(await refusalOf(lines)).toBe("");
+});

@@ -31,7 +31,10 @@ export function findPartedServices(
       return findUnequalReads(change, mount, proposal) ?? [];
     const isNew = writers.length > 0 && isNewUse(change, mount, writers, proposal);
     const lack = isNew ? findLack(after, mount, writers, proposal) : undefined;
-    return lack ?? findStrandedReader(change, mount, proposal) ?? [];
+    if (lack || mount.readonly) return lack ?? [];
+    return (
+      findStrandedReader(change, mount, proposal) ?? findUnequalReads(change, mount, proposal) ?? []
+    );
   });
 }
 

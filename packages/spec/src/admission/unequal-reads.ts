@@ -1,5 +1,6 @@
-// Finds the readers of a volume that no service writes to, whose tasks would not all read the same files. The swarm does
-// not compare copies, so it cannot know separate ones to be equal.
+// Finds the readers of a volume that no service writes to, whose tasks would not all read the same files, and the
+// writers that would get provided files on only some nodes. The swarm does not compare copies, so it cannot know separate
+// ones to be equal.
 
 import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
@@ -15,7 +16,7 @@ import { countReplicas, mountsOf, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 
-/** The caller has found no other service that writes to the mount's data. */
+/** For a read-only mount, the caller has found no other service that writes to its data. */
 export function findUnequalReads(
   change: ProposedService,
   mount: Mount,
@@ -23,12 +24,15 @@ export function findUnequalReads(
 ): DataChange | undefined {
   const { after, name } = change;
   const { source } = mount;
-  if (!isLocalVolume(mount) || mountsOf(after).some((it) => it.source === source && !it.readonly))
-    return undefined;
+  const writes = mountsOf(after).some((it) => it.source === source && !it.readonly);
+  if (!isLocalVolume(mount) || (writes && mount.readonly)) return undefined;
   if (!after.global && !(countReplicas(after) > 0 && protectsPlace(proposal.state, after)))
     return undefined;
   const copies = listReadCopies(after, source, proposal);
   if (copies.length === 0 || mayPrecedeWriter(change, copies, proposal)) return undefined;
+  // What a service has written on each node is meant to differ.
+  if (writes && !(copies.some(isProvided) && (after.global || countNodes(after) > 1)))
+    return undefined;
   const gained = listGainedNodes(change, source, proposal);
   const byNode = new Map(copies.map((it) => [it.nodeId, it]));
   const reached = [...proposal.eligibleNodes(after)].flatMap(({ id }) => byNode.get(id) ?? []);
@@ -47,7 +51,7 @@ export function findUnequalReads(
         "allow only the nodes that have them, use a network share, or import them on each node and mark the mount as shared",
     };
   const areSeparate = new Set(reached.map(({ dataId }) => dataId)).size > 1;
-  if (!areSeparate || !reached.some(isProvided) || roleOf(after, mount) === "shared")
+  if (writes || !areSeparate || !reached.some(isProvided) || roleOf(after, mount) === "shared")
     return undefined;
   if (!gained.some(({ id }) => byNode.has(id))) return undefined;
   return {
