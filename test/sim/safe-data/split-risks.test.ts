@@ -22,6 +22,7 @@ async function refusalOf(lines: readonly string[]): Promise<string> {
   for (const line of lines.slice(0, -1)) {
     if (line === "write") await world.do(line);
     else if (line === "docker") world.hosts[0]?.node.write("own", { file: "1" });
+    else if (line === "docker on h3") world.hosts[2]?.node.write("own", { other: "22" });
     else {
       const { exitCode, stderr } = await world.run({ line });
       expect(exitCode, stderr).toBe(0);
@@ -122,4 +123,11 @@ test.each([
   ],
 ])("a writable mount needs no consent for %s", async (_, lines) => {
   expect(await refusalOf(lines)).toBe("");
+});
+
+test("the advised choice between separate imports lets the reader start", async () => {
+  const lines = [...one, "docker on h3"];
+  const advice = /'swarmctl (volume choose [^']+)'/.exec(await refusalOf([...lines, reader("")]));
+  const choice = advice?.[1]?.replace("NODE", "h3") ?? "";
+  expect(await refusalOf([...lines, choice, reader("")])).toBe("");
 });

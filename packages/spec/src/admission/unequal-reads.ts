@@ -57,7 +57,7 @@ export function findUnequalReads(
   return {
     ...found,
     reason: `the tasks of ${name} could read any of the separate copies of volume ${source} on ${nameHosts(reached)}, which may differ`,
-    remedy: `if they are interchangeable, mark the mount as shared; otherwise, keep one with '${formatShellLine(["swarmctl", "volume", "choose", source, "--node", "NODE"])}'`,
+    remedy: `if they are interchangeable, mark the mount as shared; otherwise, keep one with '${formatShellLine(["swarmctl", "volume", "choose", source, "--node", "NODE", "--force"])}'`,
   };
 }
 
