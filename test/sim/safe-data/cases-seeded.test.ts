@@ -118,6 +118,16 @@ test.each([
     870305,
     "wait 1; safe; file accept db /a=own; wait 4; docker db /c=./media; after 1 new-leader; writing file yes db rollback",
   ],
+  [
+    "an import does not guess between replicas' copies if a removed service has written one last",
+    880170,
+    "wait 1; file accept db /a=/srv/files/sub /c=own method=pause; file accept web /a=/srv/files/sub /b=own replicas=2; flags no db canary=1 /a=/srv/files/sub; safe; file accept db rename=store; flags script web replicas=0; import yes own; flags yes web replicas=1",
+  ],
+  [
+    "a writer that its own mark has admitted starts after the mark is gone",
+    880103,
+    "wait 1; safe; flush; file accept db /c=./media; flags accept solo /c=own method=pause roles=/a=shared; wait 3; flags accept solo /a=./media; writing flags no solo roles=/c=scratch",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

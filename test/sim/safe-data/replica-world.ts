@@ -301,14 +301,18 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     if (this.isSettled(waiting)) return;
     const listWritten = ({ spec }: Service) =>
       (spec.task.container?.mounts ?? []).filter((it) => !it.readonly && it.source !== "");
-    for (const other of this.services.filter((it) => it !== waiting)) {
-      const { name } = other.spec.annotations;
-      for (const { source, target } of listWritten(other))
+    const acceptMarked = (marked: Service, partner: Service) => {
+      const { name } = marked.spec.annotations;
+      for (const { source, target } of listWritten(marked))
         if (
           this.roleOf(name, target) === "shared" &&
-          listWritten(waiting).some((it) => it.source === source)
+          listWritten(partner).some((it) => it.source === source)
         )
           this.replicas.acceptWriters(name, ` ${source}`);
+    };
+    for (const other of this.services.filter((it) => it !== waiting)) {
+      acceptMarked(other, waiting);
+      acceptMarked(waiting, other);
     }
   }
 

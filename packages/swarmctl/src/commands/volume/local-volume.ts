@@ -1,7 +1,7 @@
 // Finds the node of a local volume, and sends volume requests to its swarmd.
 
 import type { Node } from "@swarmkit/proto/types";
-import { listVolumeOwners, meantBy } from "@swarmkit/spec/data-model";
+import { currentOf, listVolumeOwners, meantBy } from "@swarmkit/spec/data-model";
 import { isOnNode, isSuperseded, withRivals } from "@swarmkit/spec/local-data";
 import { formatVolumeRequest } from "@swarmkit/spec/local-data-operations";
 import { hasFeature, supportsStateful } from "@swarmkit/spec/policies";
@@ -38,11 +38,14 @@ export async function findVolumeNode(
   if (wanted !== undefined) return await findNode(context, wanted);
   const index = await loadVolumeIndex(context.client);
   const nodes = index.find("node", { by: "all" });
-  const indexed = findIndexedNode(index, nodes, volume);
+  const owners = await readSwarm(context.client, (state) => listVolumeOwners(state, volume));
+  const boundIds = owners.flatMap(([, it]) =>
+    index.get("service", it.serviceId) ? it.nodeId : [],
+  );
+  const indexed = findIndexedNode(index, nodes, volume, boundIds);
   if (indexed !== undefined && needsData && meantBy(index, volume)[0]?.onNodes.length === 0)
     throw cannotChoose("failed", volume, `its data has been removed from ${nodeName(indexed)}`);
   if (indexed !== undefined) return indexed;
-  const owners = await readSwarm(context.client, (state) => listVolumeOwners(state, volume));
   const current = nodes.filter(({ id }) => owners.some(([, slot]) => slot.nodeId === id));
   const [only, ...others] = current.length > 0 ? current : await findCopies(context, volume, nodes);
   if (only !== undefined && others.length === 0) return only;
@@ -55,8 +58,13 @@ function findIndexedNode(
   index: SwarmState,
   nodes: readonly Node[],
   volume: string,
+  boundIds: readonly string[],
 ): Node | undefined {
-  const meant = meantBy(index, volume).flatMap(withRivals);
+  const plain = new Set(meantBy(index, volume).map(({ record }) => record.dataId));
+  // A copy can be a replica's data although its last writer has been removed.
+  const meant = currentOf(index, volume)
+    .filter((one) => plain.has(one.record.dataId) || boundIds.some((id) => isOnNode(one, id)))
+    .flatMap(withRivals);
   const [current] = meant;
   if (current === undefined) return undefined;
   const { record, onNodes, rivals } = current;
