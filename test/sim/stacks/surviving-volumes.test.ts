@@ -2,13 +2,14 @@
 
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { toCopyKey } from "../../../packages/spec/src/backups/index.ts";
+import { currentKey, lineageRecords, toCopyKey } from "../../../packages/spec/src/backups/index.ts";
 import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
 import {
   listPendingData,
   listUnknownFiles,
   type PendingData,
 } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
+import { changeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { recover } from "../safe-data/recovery.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 
@@ -80,3 +81,38 @@ test.each(
   await world.crash();
   expect(world.read()).toMatchObject(files);
 });
+
+test.each(["recovery", "production"])(
+  "a drill on a host with an old copy gives up none of the data of a later %s",
+  async (later) => {
+    const world = await start("service create --name db --volume data:/a --backup-method live box");
+    const own = world.list()[0]?.host === "h2" ? "h1" : "h2";
+    await world.ctl("service create --name web --volume data:/a:ro box", "backup run db");
+    await world.ctl(`service move db.1 ${own}`);
+    const [files] = world.write("later");
+    const saved = world.swarm.save();
+    await recover(world, own);
+    world.swarm.write((tx) => {
+      changeRecord(tx, lineageRecords, currentKey, { isDrill: true });
+      return resumeRecovery({}, tx, world.swarm);
+    });
+    await world.wait(120_000);
+    const drilled = world.list();
+    expect(world.read().map((it) => Object.keys(it))).toEqual(
+      Array(2).fill(expect.arrayContaining(["file"])),
+    );
+
+    for (const { name } of world.hosts) await world.do(`power-off ${name}`);
+    world.swarm.restore(saved);
+    for (const { name } of world.hosts) await world.do(`power-on ${name}`);
+    if (later === "recovery") {
+      await recover(world, "", true, saved);
+      expect(listDoubted(world)).toEqual([drilled[0]?.host]);
+      drilled[0]?.node.clear("data");
+      await keepData(world);
+    }
+    await world.wait(60_000);
+    expect(world.list().map(({ host }) => host)).toEqual([own, own]);
+    expect(world.read()).toMatchObject([files, files]);
+  },
+);

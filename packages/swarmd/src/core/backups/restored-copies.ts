@@ -27,6 +27,7 @@ import { type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { putCopy } from "../local-data/volume-copies.ts";
 import { changeDirectories, recordDirectories } from "../records/directories.ts";
+import { isDrill } from "../records/drill.ts";
 import { recordDataNode } from "../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { RestoreRequest } from "./restore-types.ts";
@@ -74,7 +75,8 @@ export function prepareSteps(
       record.nodeId !== nodeId &&
       record.serviceId !== service.id &&
       view.get("service", record.serviceId) !== undefined;
-    const givenUp = [current ?? [], alternatives, own]
+    // A marker outlives its swarm, and the old copy that a drill's host has shares its ID with production's current one.
+    const givenUp = (isDrill(view) ? [] : [current ?? [], alternatives, own])
       .flat()
       .flatMap(withRivals)
       .filter((it) => !isForeign(it));
