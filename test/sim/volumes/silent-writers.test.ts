@@ -71,6 +71,16 @@ test("the choice of the share's path is refused, since the replica would go on w
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("move db.1 NODE --no-copy")]);
 });
 
+test("a removed service's task needs consent only until its successor has started", async () => {
+  const { world, host, other } = await start(nfs);
+  await lose(world, host);
+  await world.ctl("service rm db", `service create -d --name db ${nfs} box`);
+  await world.ctl(`${consent} service move db.1 ${other} --no-copy`, "service move db.1 h3");
+  await world.ctl("node drain --move-volumes h3");
+  await world.wait(30_000);
+  expect(world.list().map((it) => it.host)).toEqual([other]);
+});
+
 test("a drain does not give the task up", async () => {
   const { world, host } = await start(share);
   await lose(world, host);

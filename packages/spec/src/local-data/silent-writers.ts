@@ -66,9 +66,9 @@ function awaitsLease(state: SwarmState, task: Task): boolean {
   return isFenced(task) && isPolicySet(stopAfterPolicy, findLabels(state, task));
 }
 
-/** Once a later task has started, there is nothing left to prevent. */
+/** Once a later task has started, even one of a recreated service, there is nothing left to prevent. */
 function mayStillRun(state: SwarmState, task: Task): boolean {
-  const { meta, serviceId, slot, status } = task;
+  const { meta, serviceAnnotations, slot, status } = task;
   if (compareTaskStates(status.state, "ASSIGNED") < 0 || task.desiredState === "READY")
     return false;
   if (hasStopped(task)) return false;
@@ -76,7 +76,8 @@ function mayStillRun(state: SwarmState, task: Task): boolean {
   if (moveMarkerOf(task) === "abandoned" || (slot === 0 && !task.jobIteration)) return false;
   const createdAt = meta.createdAt?.seconds ?? 0;
   return !state
-    .find("task", { by: "slot", serviceId, slot })
+    .find("service", { by: "name", name: serviceAnnotations.name })
+    .flatMap(({ id }) => state.find("task", { by: "slot", serviceId: id, slot }))
     .some((it) => hasStarted(it) && (it.meta.createdAt?.seconds ?? 0) > createdAt);
 }
 
