@@ -121,12 +121,40 @@ test("it does not wait for a node that has reported the stop", async () => {
   expect(listHosts(world)).toHaveLength(1);
 });
 
-test("nor does a service that was removed before the node was lost", async () => {
+test.each([
+  ["service rm db", `service create -d --name db ${nfs} box`],
+  ["service scale db=0", "service scale -d db=1"],
+])("nor does one that '%s' has stopped before the node was lost", async (stop, resume) => {
   const { world, host } = await start(nfs);
-  await world.ctl("service rm db");
+  await world.ctl(stop);
   await lose(world, host);
-  await world.ctl(`service create -d --name db ${nfs} box`);
+  await world.ctl(resume);
   expect(listHosts(world)).toHaveLength(1);
+});
+
+test.each([
+  [["task rm TASK"]],
+  [["service scale -d db=0", "task rm TASK", "service scale -d db=1"]],
+])("%j is no proof that a task has stopped, while its node seems ready", async (lines) => {
+  const { world, host } = await start(nfs);
+  const [task = ""] = world.taskIds;
+  // The scheduler would otherwise choose the same node by chance.
+  await world.ctl(`service create --name load --constraint node.hostname==${host} box`);
+  for (const { agent, name } of world.hosts) agent.isCutOff = name === host;
+  for (const line of lines)
+    expect(await world.run({ line: line.replace("TASK", task) })).toMatchObject({ exitCode: 0 });
+  await world.wait(200_000);
+  expect(listHosts(world).filter((it) => it !== host)).toEqual([]);
+});
+
+test("a replica that was scaled away on a lost node waits even after its tasks are gone", async () => {
+  const { world, host } = await start(nfs);
+  await world.crash();
+  const last = listHosts(world)[0] ?? host;
+  await lose(world, last);
+  await world.ctl("service scale -d db=0", `node rm --force ${last}`, "service scale -d db=1");
+  await world.wait(60_000);
+  expect(listHosts(world)).toEqual([]);
 });
 
 test.each([

@@ -52,6 +52,7 @@ export {
   formatAwaitedNode,
   formatUnfitUntil,
   hasStarted,
+  hasStopped,
   isAwaitingData,
   isAwaitingLostNode,
   isAwaitingNode,

@@ -6,8 +6,10 @@ import { isCurrent, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   bindingsOf,
   findSlotNodeId,
+  guardsRemoteWrites,
   isLeftOver,
   listDirectoryMounts,
+  listMounted,
   protectsData,
   roleOf,
   toPathPrefix,
@@ -24,6 +26,7 @@ import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import { listKeptPaths, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
+  hasStopped,
   isStateful,
   localVolumesOf,
   moveMarkerOf,
@@ -62,6 +65,8 @@ export class SlotRecorder implements Component {
         else if (hasStarted(event.object)) recordTask(store, service, event.object);
         if (hasStarted(event.object) && !hasStarted(event.old))
           forgetScratchDirectories(store, expandPaths(store, event.object));
+      } else if (event.table === "task" && event.kind === "remove") {
+        forgetRemoteWriter(store, event.object);
       } else if (event.table === "service" && event.kind === "update") {
         const service = store.get("service", event.object.id);
         if (service !== undefined && !tracksSlots(store, event.old.spec))
@@ -162,6 +167,20 @@ function recordLeftover(store: Batch, task: Task): void {
       isIndexed: true,
     }),
   );
+}
+
+/** A record without tasks makes a replica on remote volumes wait for a lost node, so it ends when the replica has stopped. */
+function forgetRemoteWriter(store: Batch, task: Task): void {
+  const { nodeId, serviceAnnotations, serviceId, slot } = task;
+  // A user can remove a running task, and a lost node's last task can be reaped together with stopped ones.
+  const isOver = hasStopped(task) && store.get("node", nodeId)?.status.state === "READY";
+  if (!isOver || !guardsRemoteWrites(store, task)) return;
+  if (listMounted(task).some(({ isWritable, kind }) => isWritable || kind === "volume")) return;
+  if (store.find("task", { by: "slot", serviceId, slot }).length > 0) return;
+  const key = slotKey(serviceAnnotations.name, slot);
+  const record = findRecord(store, slotRecords, key);
+  if (record?.serviceId === serviceId && record.nodeId === nodeId && record.volumes.length === 0)
+    store.update((tx) => removeRecord(tx, slotRecords, key));
 }
 
 /** A service may read another path with each release. The records last as long as a rollback can return to it. */
