@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import { relative } from "node:path";
 import { isWithin } from "../../../packages/spec/src/local-data/directories.ts";
+import type { Listener } from "../../../packages/spec/src/overlay/taken-ports.ts";
 import type { Clock } from "../../../packages/swarmd/src/shell/base/clock.ts";
 import type { Disk } from "../../../packages/swarmd/src/shell/worker/local-data/disk.ts";
 import { fail, type MemoryFiles } from "./memory-files.ts";
@@ -15,6 +16,7 @@ export interface MemoryHost {
   readonly moved: string;
   /** The tasks whose bind source has been mounted over. */
   readonly staleTaskIds: readonly string[];
+  readonly listeners: readonly Listener[];
   /** While set, a copy of a directory fails with this text. */
   readonly copyError: string;
 }
@@ -44,6 +46,7 @@ export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
         it !== real && isWithin(it, real) ? relative(real, it) : [],
       ),
     locate: (real) => files.originOf(real),
+    findListeners: async (ports) => host.listeners.filter(({ port }) => ports.includes(port)),
     listStaleTasks: async () => host.staleTaskIds,
     async stat(path) {
       const { birthtimeMs, changedAt: mtimeMs, content, ino } = files.get(path);

@@ -80,6 +80,7 @@ export class SimulatedNode implements MemoryHost {
   moved = "";
   copyError = "";
   staleTaskIds: readonly string[] = [];
+  listeners: MemoryHost["listeners"] = [];
   readonly #files: MemoryFiles;
   readonly #engine: MemoryEngine;
   readonly #disk: Disk;

@@ -5,6 +5,7 @@ import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { systemClock } from "../../../packages/swarmd/src/shell/base/clock.ts";
 import { inspectPorts } from "../../../packages/swarmd/src/shell/manager/local-data/inspect-ports.ts";
 import { present } from "../engine/present.ts";
+import type { SimulatedNode } from "../node/simulated-node.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const risk = "--accept-risk drop:db:/a";
@@ -14,8 +15,11 @@ async function start(mount = "data:/a", mode = "replicated") {
   const world = new AnonymousWorld();
   world.swarm.write((tx) => {
     const resources = { nanoCpus: 4e9, memoryBytes: 8 * 2 ** 30, generic: [] };
-    for (const node of tx.find("node", { by: "all" }))
-      tx.update("node", { ...node, description: { ...node.description, resources } });
+    for (const node of tx.find("node", { by: "all" })) {
+      const own = present(node.description?.engine, "engine");
+      const engine = { ...own, plugins: [...own.plugins, { type: "Network", name: "host" }] };
+      tx.update("node", { ...node, description: { ...node.description, engine, resources } });
+    }
     return succeed(undefined);
   });
   const create = `service create --name db --mode ${mode} --volume ${mount} --reserve-memory 3g`;
@@ -188,11 +192,89 @@ test.each([
   ["127.0.0.1", 1],
   ["192.0.2.1", 0],
 ])("a loopback port beside a container on %s has %i holders", async (IP, count) => {
+  const Ports = [{ IP, PublicPort: 81, Type: "tcp" }];
+  const holders = await inspectLoopback((host) => {
+    host.runContainer("plain", "/srv/plain", false, { Ports });
+  });
+  expect(holders).toHaveLength(count);
+});
+
+const httpd = { port: "8105/tcp", address: "*", program: "httpd" };
+const publish = (flags = "") => ({
+  line: `service update -d db ${flags} --publish-add ${hostPort(8105)}`,
+});
+
+test.each([
+  ["replicated", "httpd", "program httpd"],
+  ["global", "", "a program on the host"],
+])("a host's listener blocks a %s service", async (mode, program, holder) => {
+  const { world } = await start("data:/a", mode);
+  const [{ node }] = world.list();
+  node.listeners = [{ ...httpd, program }];
+  const { taskIds } = world;
+  const { exitCode, stderr } = await world.run(publish());
+  expect(stderr).toContain(`port already in use; in use by ${holder}`);
+  expect(stderr).toContain(risk);
+  await world.wait(3000);
+  expect([exitCode, world.taskIds]).toEqual([1, taskIds]);
+  await world.ctl(`${publish().line},protocol=udp`);
+});
+
+test.each([
+  ["the routing mesh", "--publish-add 8105:80", "--publish-rm 80", "swarmd", 0],
+  ["a program in the mesh's place", "--publish-add 8105:80", "--publish-rm 80", "httpd", 1],
+  ["swarmd itself", "--force", "", "swarmd", 1],
+  ["a task on the host's network", "--network-add host", "--network-rm host", "httpd", 0],
+])("a change takes the port of %s", async (_, before, change, program, exitCode) => {
+  const { world } = await start();
+  await world.ctl(`service update db ${before}`);
+  world.list()[0].node.listeners = [{ ...httpd, program }];
+  const result = await world.run(publish(change));
+  expect([result.exitCode, result.stderr.includes(risk)], result.stderr).toEqual([
+    exitCode,
+    exitCode === 1,
+  ]);
+});
+
+async function inspectLoopback(prepare: (host: SimulatedNode, taskId: string) => void) {
   const { world } = await start();
   const [{ node: host, task }] = world.list();
-  host.runContainer("plain", "/srv/plain", false, { Ports: [{ IP, PublicPort: 81, Type: "tcp" }] });
+  prepare(host, task.id);
   const link = { callNode: world.callNode.bind(world), clock: systemClock };
   const node = present(world.view.get("node", task.nodeId), "node");
   const port = present(task.endpoint?.ports[0], "port");
-  expect(await inspectPorts(link, [{ node, port, addresses: ["127.0.0.1"] }])).toHaveLength(count);
+  const held = await inspectPorts(link, [{ node, port, addresses: ["127.0.0.1"] }]);
+  return held.map(({ holder }) => holder);
+}
+
+test.each([
+  ["*", 1],
+  ["0.0.0.0", 1],
+  ["127.0.0.1", 1],
+  ["127.0.0.53", 0],
+  ["::", 0],
+])("a loopback port beside a listener on %s has %i holders", async (address, count) => {
+  const holders = await inspectLoopback((host) => {
+    host.listeners = [{ ...httpd, port: "81/tcp", address }];
+  });
+  expect(holders).toHaveLength(count);
+});
+
+const published = [{ IP: "0.0.0.0", PublicPort: 81, Type: "tcp" }];
+
+test("the engine's proxy for a task is no holder", async () => {
+  const holders = await inspectLoopback((host, taskId) => {
+    const Labels = { "com.docker.swarm.task.id": taskId };
+    host.runContainer("task", "/srv/task", false, { Labels, Ports: published });
+    host.listeners = [{ port: "81/tcp", address: "0.0.0.0", program: "docker-proxy" }];
+  });
+  expect(holders).toEqual([]);
+});
+
+test("a node that cannot list its sockets leaves the port free", async () => {
+  const holders = await inspectLoopback((host) => {
+    host.listeners = [{ ...httpd, port: "81/tcp" }];
+    host.before.listeners = () => Promise.reject(new Error("not proxied"));
+  });
+  expect(holders).toEqual([]);
 });

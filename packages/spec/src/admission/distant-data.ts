@@ -316,11 +316,11 @@ export function findBlockedReplicas(
 }
 
 function describeObstacle(obstacle: Obstacle, proposal: Proposal): string {
-  const { code, containers = [], diagnosis, rivals = [] } = obstacle;
+  const { code, diagnosis, holders = [], rivals = [] } = obstacle;
   const lack = [nameReason(code), diagnosis].filter(Boolean).join(": a node ");
   const names = rivals.filter((annotations) => proposal.sees(stackOf({ spec: { annotations } })));
   const users = [...new Set(names.map(({ name }) => `service ${name}`))];
-  if (proposal.sees(undefined)) users.push(...new Set(containers.map((it) => `container ${it}`)));
+  if (proposal.sees(undefined)) users.push(...new Set(holders));
   return users.length === 0 ? lack : `${lack}; in use by ${nameSome(users)}`;
 }
 

@@ -59,7 +59,7 @@ export interface AdmissionFacts {
   readonly silentNodeIds?: readonly string[] | undefined;
   /** What the nodes have at the paths that services gain. */
   readonly pathAnswers?: readonly PathAnswer[] | undefined;
-  /** The new host ports that containers outside the swarm hold. */
+  /** The new host ports that containers and programs outside the swarm hold. */
   readonly heldPorts?: readonly HeldPort[] | undefined;
   /** A deployer's stacks. Its findings must not name the services of any other. */
   readonly stacks?: readonly string[] | undefined;
@@ -87,14 +87,15 @@ export interface Obstacle {
   readonly diagnosis: string;
   /** The services whose tasks take the room or the port. */
   readonly rivals?: readonly ServiceSpec["annotations"][];
-  /** The containers outside the swarm that hold the port. */
-  readonly containers?: readonly string[];
+  /** The holders of the port outside the swarm. */
+  readonly holders?: readonly string[];
 }
 
 export interface HeldPort {
   readonly nodeId: string;
   readonly port: PortConfig;
-  readonly container: string;
+  /** Such as `container plain` or `program sshd`. */
+  readonly holder: string;
 }
 
 export interface PathAnswer {

@@ -51,7 +51,7 @@ export { type NetworkProgram, neededPrograms, packagesOf } from "./programs.ts";
 export { findPublicPath, type PublicPath } from "./public-paths.ts";
 export { isSticky } from "./sticky.ts";
 export { encryptsNetworks, findEncryptionNeed } from "./swarm-encryption.ts";
-export { type TakenPorts, takenPortsOf, withTakenPorts } from "./taken-ports.ts";
+export { type Listener, type TakenPorts, takenPortsOf, withTakenPorts } from "./taken-ports.ts";
 export { tunnelAddressOf, tunnelSubnet } from "./tunnel-address.ts";
 export { canEncrypt, tunnelKeyOf, withTunnelKey } from "./tunnel-key.ts";
 export { networkHindranceOf, withNetworkHindrance } from "./unsupported-reason.ts";

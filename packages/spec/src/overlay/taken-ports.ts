@@ -3,6 +3,16 @@
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 
+/** A listening TCP socket, or an unconnected UDP socket. */
+export interface Listener {
+  /** Such as `22/tcp`. */
+  readonly port: string;
+  /** An IP address, or `*` for all addresses of both IPv4 and IPv6. */
+  readonly address: string;
+  /** Empty for the kernel, and for a process that swarmd cannot see, as from its container. */
+  readonly program: string;
+}
+
 /** Maps a port such as `22/tcp` to the program that uses it, or to an empty string if that is unknown. */
 export type TakenPorts = ReadonlyMap<string, string>;
 

@@ -1,5 +1,6 @@
 // Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
 import { type VolumeInspection, volumeRequestPrefix } from "@swarmkit/spec/local-data";
+import type { Listener } from "@swarmkit/spec/overlay";
 import { type CopyMarker, parseJson, toMarker } from "@swarmkit/spec/records";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -70,6 +71,7 @@ const requests = {
   scratch: { query: { bytes: "number" } },
   inert: {},
   witness: { query: { token: "text?" } },
+  listeners: { query: { ports: "list" } },
 } as const;
 
 interface ParameterTypes {
@@ -98,6 +100,7 @@ interface Results {
   readonly inspect: VolumeInspection;
   readonly snapshot: { readonly stagings: readonly string[] };
   readonly save: SavedTree;
+  readonly listeners: { readonly listeners: readonly Listener[] };
   /** Only a tree fails with a result. */
   readonly restore: { readonly staging: string } | TreeFailure;
 }
@@ -147,6 +150,9 @@ export interface VolumeAction {
   readonly volume: string;
   readonly isAudited: boolean;
 }
+
+/** Stands in for the volume in a request that concerns the whole node. */
+export const reportVolume = "swarmkit.report";
 
 export interface VolumeSize {
   /** Disk usage, without the holes of sparse files. */

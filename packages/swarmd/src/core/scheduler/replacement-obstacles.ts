@@ -80,12 +80,12 @@ function judgeNode(
     rivals: failed.passes(new NodeInfo(node))
       ? others.filter((it) => competes(it, blocked, failed)).map((it) => it.serviceAnnotations)
       : [],
-    containers: held
+    holders: held
       .filter(
         ({ port }) =>
           failed.reason === "host-port" && hostPorts(blocked).includes(publishedPortKey(port)),
       )
-      .map(({ container }) => container),
+      .map(({ holder }) => holder),
   };
 }
 

@@ -8,6 +8,7 @@ import {
   type SurveyAnswers,
   type SurveyJob,
 } from "../../../core/local-data/path-surveyor.ts";
+import { reportVolume } from "../../../core/local-data/volume-request.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
@@ -16,8 +17,6 @@ import { type CallNode, NodeVolumes } from "./node-volumes.ts";
 
 /** A silent node is asked again while the task waits. */
 const surveyMsMax: Millis = 5000;
-/** A node reports before it inspects a volume, even one that does not exist. */
-const reportVolume = "swarmkit.report";
 
 interface SurveyOptions {
   readonly store: JobStore;
@@ -30,6 +29,7 @@ export function createSurveyRunner(options: SurveyOptions): JobRunner<SurveyJob,
     options,
     () => new PathSurveyor(),
     ({ nodes, survey }, signal) => {
+      // A node reports before it inspects a volume, even one that does not exist.
       const name = survey?.path ?? reportVolume;
       return inspectOnNodes(options, { name, nodes, answerMsMax: surveyMsMax }, signal);
     },

@@ -2,6 +2,7 @@
 // the simulations have one in memory. Each directory is a volume's, or comes from `locatePath`.
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import type { ListedContainer } from "@swarmkit/spec/local-data-operations";
+import type { Listener } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
 import type {
   VolumeOperation,
@@ -35,6 +36,8 @@ export interface Disk extends Files, Finder, Archiver, Copier, Scanner {
   randomHex(bytes: number): string;
   keepsMarkers(engine: VolumeEngine): Promise<boolean>;
   seesHostPaths(engine: VolumeEngine): Promise<boolean>;
+  /** Returns the host's sockets on the ports, such as `22/tcp`. */
+  findListeners(ports: readonly string[]): Promise<readonly Listener[]>;
   /** Returns the tasks that write to another directory than the one that is at the path now. */
   listStaleTasks(containers: readonly ListedContainer[], path: string): Promise<readonly string[]>;
   /** Returns the mount points inside the real path, relative to it. */

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { atomicWrite, readFileIfAny, syncDirectory } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import { keepsMarkers, seesHostPaths } from "../executor/volume-engine.ts";
+import { findListeners } from "../network/port-users.ts";
 import type { Disk } from "./disk.ts";
 import { finder } from "./find.ts";
 import { copier } from "./rsync.ts";
@@ -25,6 +26,7 @@ export const hostDisk: Disk = {
   randomHex: (bytes) => randomBytes(bytes).toString("hex"),
   keepsMarkers,
   seesHostPaths,
+  findListeners,
   listStaleTasks,
   listAliasUsers,
   listInnerMounts,

@@ -27,6 +27,7 @@ interface TargetOptions
 /** These neither read nor replace the volume's files. */
 const operationsWithoutFiles: readonly VolumeOperation[] = [
   "inspect",
+  "listeners",
   "report",
   "restore",
   "unstage",

@@ -101,6 +101,11 @@ export const handlers: Handlers = {
   /** Brings the index and the directory records up to date. */
   report: ({ volumes }) => volumes.reports.report(),
 
+  /** Tells whether a replica that must stay with its data could publish the ports. */
+  listeners: async ({ volumes, query }) => ({
+    listeners: await volumes.disk.findListeners(query.ports),
+  }),
+
   freeze: async ({ volumes, name, query }) => volumes.markers.freeze(name, query.move),
 
   /** The moment at which a move takes effect. */
