@@ -104,6 +104,14 @@ test.each([
   ["a global service, marked as shared", [...one, writer(`${global} ${shared}`)]],
   ["a standalone container's files", ["docker", writer(global)]],
   ["one replica per node", [...one, writer(perNode)]],
+  [
+    "a global service that has started on them",
+    [
+      ...one,
+      writer(`${global} ${onH1}`),
+      "service update web -d --constraint-rm node.hostname==h1",
+    ],
+  ],
 ])("a writable mount needs consent to lack provided files: %s", async (_, lines) => {
   const refusal = await refusalOf(lines);
   expect(refusal).toContain("web would lack the files of volume own");
@@ -130,33 +138,4 @@ test("the advised choice between separate imports lets the reader start", async 
   const advice = /'swarmctl (volume choose [^']+)'/.exec(await refusalOf([...lines, reader("")]));
   const choice = advice?.[1]?.replace("NODE", "h3") ?? "";
   expect(await refusalOf([...lines, choice, reader("")])).toBe("");
-});
-
-test("status reports a node that has become eligible without the files, and its advice works", async () => {
-  const scenario = new Scenario(1);
-  const { world } = scenario;
-  await scenario.do("safe");
-  const statusAfter = async (...lines: readonly string[]): Promise<string> => {
-    for (const line of lines) {
-      const { exitCode, stderr } = await world.run({ line });
-      expect(exitCode, stderr).toBe(0);
-      await world.wait(15_000);
-    }
-    return (await world.run({ line: "status" })).stdout.replace(/\s+/g, " ");
-  };
-  const problem = "without the files of volume own";
-  const label = (host: string) => `node update ${host} --label-add z=1`;
-  const labeled = reader("--mode global --constraint node.labels.z==1");
-  expect(await statusAfter(...one, label("h1"), labeled)).not.toContain(problem);
-  const status = await statusAfter(label("h2"));
-  expect(status).toContain(problem);
-  const constraint = /swarmctl service update web --constraint-add (node.id!=[^']+)/.exec(
-    status,
-  )?.[1];
-  const update = "service update web -d";
-  expect(await statusAfter(`${update} --constraint-add ${constraint}`)).not.toContain(problem);
-  const mark = shared.replace("--label", "--label-add");
-  const back = [importOn("h2"), `${update} ${mark}`, `${update} --constraint-rm ${constraint}`];
-  expect(await statusAfter(...back)).not.toContain(problem);
-  expect(world.hosts.flatMap((it) => it.listRunning().map(() => it.name))).toEqual(["h1", "h2"]);
 });

@@ -11,6 +11,7 @@ export {
 } from "./extension-fields.ts";
 export { findHandovers } from "./handovers.ts";
 export { adviseProtection, unmarkAdvice } from "./lost-anonymous.ts";
+export { targetOf } from "./mounted-data.ts";
 export { listNewPorts, type NewPort } from "./new-ports.ts";
 export { findOwnFileRisks, listOwnData } from "./own-files.ts";
 export {

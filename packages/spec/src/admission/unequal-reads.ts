@@ -5,13 +5,13 @@
 import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { replicasPerNodeMax } from "../local-data/directories.ts";
+import { listGivenCopies } from "../local-data/global-volumes.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
-import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
+import { protectsPlace, roleOf } from "../local-data/protection.ts";
 import { currentOf } from "../local-data/volume-index.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
 import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { stackOf } from "../stack/labels.ts";
-import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { countReplicas, mountsOf, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
@@ -32,8 +32,9 @@ export function findUnequalReads(
   const copies = listReadCopies(after, source, proposal);
   if (copies.length === 0 || mayPrecedeWriter(change, copies, proposal)) return undefined;
   // What a service has written on each node is meant to differ.
-  if (writes && !(copies.some(isProvided) && (after.global || countNodes(after) > 1)))
-    return undefined;
+  const isGiven =
+    copies.some(isProvided) || listGivenCopies(proposal.state, after, mount).length > 0;
+  if (writes && !(isGiven && (after.global || countNodes(after) > 1))) return undefined;
   const gained = listGainedNodes(change, source, proposal);
   const byNode = new Map(copies.map((it) => [it.nodeId, it]));
   const reached = [...proposal.eligibleNodes(after)].flatMap(({ id }) => byNode.get(id) ?? []);
@@ -62,18 +63,6 @@ export function findUnequalReads(
   };
 }
 
-/** Returns the imported or hand-made copies that a global service reads, if the volume has no others. */
-export function listProvidedCopies(
-  spec: ServiceSpec,
-  mount: Mount,
-  state: SwarmState,
-): readonly CopyRecord[] {
-  if (!spec.global || !mount.readonly || !isLocalVolume(mount)) return [];
-  if (roleOf(spec, mount) === "scratch" || !protectsData(state, spec)) return [];
-  const copies = listReadCopies(spec, mount.source, { state });
-  return copies.every(isProvided) ? copies : [];
-}
-
 /** Whether an import or a standalone container has filled the copy, and no task has written to it. */
 function isProvided({ isPerNode, serviceId }: CopyRecord): boolean {
   return serviceId === "" && !isPerNode;
@@ -83,7 +72,7 @@ function isProvided({ isPerNode, serviceId }: CopyRecord): boolean {
 function listReadCopies(
   spec: ServiceSpec,
   volume: string,
-  { state }: Pick<Proposal, "state">,
+  { state }: Proposal,
 ): readonly CopyRecord[] {
   const filled = currentOf(state, volume)
     .flatMap(({ onNodes }) => onNodes)
@@ -134,6 +123,6 @@ function countNodes(spec: ServiceSpec): number {
   return Math.max(1, Math.ceil(countReplicas(spec) / replicasPerNodeMax(spec)));
 }
 
-export function nameHosts(copies: readonly CopyRecord[]): string {
+function nameHosts(copies: readonly CopyRecord[]): string {
   return nameSome(copies.map(({ hostname }) => hostname).sort());
 }

@@ -58,7 +58,13 @@ export {
   type Mounting,
   nameAnonymousVolume,
 } from "./displaced.ts";
-export { describeMissingCopy, isGlobalData, listGlobalCopies } from "./global-volumes.ts";
+export {
+  describeLackedFiles,
+  describeMissingCopy,
+  isGlobalData,
+  listGivenCopies,
+  listGlobalCopies,
+} from "./global-volumes.ts";
 export { isLaterDirectory, listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
 export { listLeftUsers } from "./left-users.ts";

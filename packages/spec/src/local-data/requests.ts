@@ -20,6 +20,7 @@ import { toData } from "./data.ts";
 import { directoryRecords, toHostName } from "./directories.ts";
 import { findNodeOf } from "./directory-locator.ts";
 import { findUnmovedService } from "./given-up.ts";
+import { addsEmptyCopy } from "./global-volumes.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-data.ts";
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
@@ -221,7 +222,8 @@ function planChoice(request: wire.ChooseCopyRequest, state: SwarmState, freshId:
       "to give a task these files, save them with 'swarmctl volume export', stop the service, and run 'swarmctl volume import --replace' for the task's node";
     return deny("copy-unusable", name, why, remedy);
   }
-  const { kept, givenUp } = divideCopies(state, name, nodeId);
+  const { kept, givenUp: others } = divideCopies(state, name, nodeId);
+  const givenUp = contents !== "files" && addsEmptyCopy(state, name, nodeId) ? [] : others;
   const excluded = givenUp
     .flatMap(({ record }) => state.get("service", record.serviceId) ?? [])
     .find(({ spec }) => !meetsConstraints(spec.task, node));

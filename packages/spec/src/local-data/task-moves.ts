@@ -67,6 +67,8 @@ export const homeDoubt = "; the stack's relative paths are on ";
 export const rivalFilesDoubt = "each have files there";
 export const laterDataDoubt =
   "the replica has written there since the snapshot from which its service was restored";
+/** Stands between the name of a global task's node and those of the hosts with the files. */
+export const lackedFilesDoubt = " lacks its files, which are only on ";
 export const silentNodesDoubt = "cannot be asked";
 export const reconnectingObstacle = "it is reconnecting";
 export const movingObstacle = "the data is being moved";

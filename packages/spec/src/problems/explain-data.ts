@@ -29,6 +29,7 @@ import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
   homeDoubt,
+  lackedFilesDoubt,
   laterDataDoubt,
   readAwaitedPath,
   rivalFilesDoubt,
@@ -130,6 +131,8 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
       why,
       remedy: `deploy the configuration that mounts it again; to start without it, run 'swarmctl service update --force ${task.serviceAnnotations.name}'`,
     };
+  if (task.status.err.includes(lackedFilesDoubt))
+    return { why, remedy: adviseOnLackedFiles(task, volume) };
   const choose = `swarmctl volume choose ${formatShellLine([volume])} --node NODE`;
   if (task.status.err.endsWith(silentNodesDoubt))
     return {
@@ -145,6 +148,15 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     };
   const remedy = `if the host with the data is missing from the swarm, join it again; otherwise find the right copy with 'swarmctl volume ls --local', or import a backup, and run '${choose}'; with --force, it starts empty`;
   return { why, remedy };
+}
+
+function adviseOnLackedFiles({ nodeId, serviceAnnotations, status }: Task, volume: string): string {
+  const [head = ""] = status.err.split(lackedFilesDoubt);
+  const node = ["--node", head.slice(head.indexOf(": ") + 2)];
+  const fill = formatShellLine(["swarmctl", "volume", "import", volume, "FILE", ...node]);
+  const choose = formatShellLine(["swarmctl", "volume", "choose", volume, ...node, "--force"]);
+  const exclude = `swarmctl service update ${serviceAnnotations.name} --constraint-add node.id!=${nodeId}`;
+  return `import them there with '${fill}', or keep the service off that node with '${exclude}'; to start there with an empty volume, run '${choose}'`;
 }
 
 /** Returns undefined unless one of the directories is known to be later, or the stack's home has to move with the choice. */
@@ -197,7 +209,7 @@ export function hasLostData(task: Task, nodes: readonly Node[]): boolean {
   if (volume !== undefined)
     return (
       !volume.startsWith("/") &&
-      ![splitDataDoubt, laterDataDoubt].some((it) => task.status.err.includes(it))
+      ![splitDataDoubt, laterDataDoubt, lackedFilesDoubt].some((it) => task.status.err.includes(it))
     );
   const leftOn = dataLeftOn(task);
   const nodeId = leftOn ?? task.nodeId;

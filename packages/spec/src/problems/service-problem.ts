@@ -13,7 +13,6 @@ import { dataLeftOn, moveRecords, slotKey } from "../local-data/index.ts";
 import { isCronJob } from "../releases/index.ts";
 import { findRecord } from "../swarm-state.ts";
 import { newestFirst, toMs } from "../text/time.ts";
-import { detectEmptyReader } from "./detect-empty-readers.ts";
 import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
 import { hasEngineError } from "./explain-engine.ts";
 import { findFailures } from "./explain-failure.ts";
@@ -104,7 +103,7 @@ export function detectLostData(
     const isRestarting = slots.some(
       ({ counts, siblings }) => counts.desired && !counts.running && siblings.some(dataLeftOn),
     );
-    return isRestarting ? [{ undecided: id }] : detectEmptyReader(service, facts, slots);
+    return isRestarting ? [{ undecided: id }] : [];
   }
   const { task } = slot;
   const { name } = service.spec.annotations;

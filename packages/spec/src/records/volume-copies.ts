@@ -69,6 +69,10 @@ export interface CopyRecord extends CopyMarker {
   readonly isUnused?: boolean;
   /** Set while the node reports that the copy has no files, although it has had some. */
   readonly isEmptied?: boolean;
+  /** Whether `volume import` has filled the copy. The marker says so only until a task starts on it. */
+  readonly isImported?: boolean;
+  /** The IDs of the global services whose tasks may start without this volume's files, because the user has accepted that. */
+  readonly splitFor?: readonly string[];
 }
 
 export const blankMarker: CopyMarker = {
@@ -102,6 +106,8 @@ export const copyRecords: RecordKind<CopyRecord> = defineRecordKind<CopyRecord>(
     basedOn: "",
     isUnused: false,
     isEmptied: false,
+    isImported: false,
+    splitFor: [],
   },
 );
 

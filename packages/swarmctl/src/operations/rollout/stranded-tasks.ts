@@ -96,9 +96,9 @@ function findCheckIntervalMs({ spec }: Task): number {
 function findObstacle(view: ServiceView, task: Task): string | undefined {
   const node = view.findDownNode(task);
   if (node !== undefined) return describeDownNode(node);
+  if (readAwaitedVolume(task) !== undefined) return task.status.err;
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
   if (isAwaitingLostNode(task) || readUnfitWait(task)?.isLimited === false) return task.status.err;
-  if (readAwaitedVolume(task) !== undefined) return task.status.err;
   return findDownNodes(view.nodes, task.spec);
 }
 

@@ -25,6 +25,7 @@ import {
   withFindings,
 } from "@swarmkit/spec/admission";
 import { type Outcome, type Refusal, refuseWith, succeed } from "../lib/outcome.ts";
+import { recordAcceptedSplits } from "../local-data/accepted-splits.ts";
 import type { Principal } from "../model/principal.ts";
 import { confirmCopies } from "../records/directories.ts";
 import { recordWarning } from "../records/warnings.ts";
@@ -80,6 +81,7 @@ export function admit<Response extends Message>(
   const findings = [...judged, ...relayed];
   const outcome = refuseFirstError(judged) ?? handle();
   if (outcome.ok) confirmCopies(tx, change, request);
+  if (outcome.ok) recordAcceptedSplits(tx, change, request);
   if (!outcome.ok || findings.length === 0) return outcome;
   if (facts.intent === undefined) announce(tx, findings, { ...request, ...outcome.value });
   return succeed(withFindings(outcome.value, findings));

@@ -76,6 +76,7 @@ export function reportCopies(
     name,
     isUnused: emptyNames.has(name) && mayBeUnused(known.get(name)),
     isEmptied: emptyNames.has(name) && !mayBeUnused(known.get(name)),
+    isImported: wasImported(toMarker(marker ?? {}), known.get(name)),
   }));
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
@@ -105,7 +106,7 @@ export function reportCopies(
     const isSettled = old === undefined || old.presence === "reported";
     const choice = isSettled && copy ? inheritChoice(transaction, copy) : undefined;
     const next = correct(transaction, choice ?? old, copy);
-    if (!isEqual(next, old)) {
+    if (!isEqual(next && { ...old, ...next }, old)) {
       changedCount += 1;
       if (changedCount > changedCopiesMax) return succeed({ ...incomplete, changes });
       if (next !== undefined) putCopy(transaction, { ...old, ...next });
@@ -137,6 +138,10 @@ export function reportCopies(
 /** A copy that has had files stays used when they are deleted. */
 function mayBeUnused(old: CopyRecord | undefined): boolean {
   return old === undefined || old.presence !== "reported" || old.isUnused === true;
+}
+
+function wasImported({ dataId, usedBy }: CopyMarker, old: CopyRecord | undefined): boolean {
+  return usedBy === "volume import" || (old?.isImported === true && old.dataId === dataId);
 }
 
 const listStacks = cacheByIdentity(

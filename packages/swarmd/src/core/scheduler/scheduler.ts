@@ -9,6 +9,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import {
+  describeLackedFiles,
   describeMissingCopy,
   placeLaterData,
   sharedSite,
@@ -369,7 +370,11 @@ export class Scheduler implements Component {
       if (task === undefined || node === undefined) continue;
       const filters = this.#filtersForOne(task, store);
       const verdict = judge(filters, node);
-      const doubt = placeLaterData(store, task)?.doubt ?? describeMissingCopy(store, task);
+      // A plan precedes the user's consent to a split.
+      const doubt =
+        placeLaterData(store, task)?.doubt ??
+        describeMissingCopy(store, task) ??
+        (this.#isPlan ? undefined : describeLackedFiles(store, task));
       if (doubt !== undefined) this.#awaitingData.add(taskId);
       const obstacle = verdict === undefined ? doubt : explainFailures(filters, [verdict]);
       if (obstacle === undefined) this.#assign(task, node, store, now);

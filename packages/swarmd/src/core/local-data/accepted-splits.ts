@@ -1,0 +1,27 @@
+// A node can become eligible for a global service without a change, so the consent to a split outlasts its request.
+
+import type { Message } from "@swarmkit/proto/types";
+import { type AdmittedChange, nameRisk, readIntent, targetOf } from "@swarmkit/spec/admission";
+import { listGivenCopies } from "@swarmkit/spec/data-model";
+import type { WriteTransaction } from "../store/types.ts";
+import { putCopy } from "./volume-copies.ts";
+
+/** Runs after the change. One copy's record speaks for the volume, since a transaction has no room for those of all nodes. */
+export function recordAcceptedSplits(
+  tx: WriteTransaction,
+  { createService, restoreService, stageService, updateService }: AdmittedChange,
+  request: Message,
+): void {
+  const spec = (createService ?? updateService ?? restoreService ?? stageService)?.spec;
+  if (!spec?.global) return;
+  const { name } = spec.annotations;
+  const accepted = readIntent(request)?.acceptedRisks ?? [];
+  const [service] = tx.find("service", { by: "name", name });
+  for (const mount of spec.task.container?.mounts ?? []) {
+    if (!service || !accepted.includes(nameRisk("split", name, targetOf(mount)))) continue;
+    const [copy] = listGivenCopies(tx, spec, mount);
+    if (copy === undefined || copy.splitFor?.includes(service.id)) continue;
+    const others = copy.splitFor?.filter((id) => tx.get("service", id)) ?? [];
+    putCopy(tx, { ...copy, splitFor: [...others, service.id] });
+  }
+}
