@@ -81,6 +81,18 @@ test("a removed service's task needs consent only until its successor has starte
   expect(world.list().map((it) => it.host)).toEqual([other]);
 });
 
+test.each([nfs, share])("with %s, so does the removal of the task", async (flags) => {
+  const { world } = await start(flags);
+  await world.crash();
+  const line = `task rm ${world.taskIds[0]}`;
+  await lose(world, world.list()[0]?.host);
+  const { exitCode, stderr } = await world.run({ line });
+  await world.wait(20_000);
+  expect(world.list()).toEqual([]);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining(consent)]);
+  await world.ctl(`${consent} ${line}`);
+});
+
 test("a drain does not give the task up", async () => {
   const { world, host } = await start(share);
   await lose(world, host);

@@ -49,6 +49,7 @@ export {
 } from "./records.ts";
 export {
   checkRecordedRequest,
+  denySilentWriter,
   type LocalDataRpc,
   localDataRequests,
   placeOn,

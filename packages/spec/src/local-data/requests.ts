@@ -123,7 +123,8 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   return risk ?? { ...accept(write(moveRecords, key, move)), findings };
 }
 
-function denySilentWriter(
+/** Denies a request that gives up a task which may still write to shared storage, unless it has consent. */
+export function denySilentWriter(
   request: wire.Message,
   state: SwarmState,
   isGivenUp: (task: wire.Task) => boolean,

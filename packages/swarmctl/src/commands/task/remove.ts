@@ -4,6 +4,7 @@ import { describeRefusedStop, readUnmountedDatabase } from "@swarmkit/spec/probl
 import { toPrintable } from "../../format/printable.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
+import { sendWithConsent } from "../../operations/local-data/requests.ts";
 import { removeEach } from "../../operations/remove-each.ts";
 import { hasProtectedData } from "../../operations/rollout/stopping-tasks.ts";
 
@@ -14,7 +15,9 @@ export const taskRemove: AnyCommand = defineCommand<object>({
   async run(context, { names }) {
     await removeEach(context, names, async (wanted) => {
       const task = await findTask(context, wanted);
-      await context.client.call("RemoveTask", { taskId: task.id });
+      await sendWithConsent(context, { taskId: task.id }, `cannot remove task ${wanted}`, (it) =>
+        context.client.call("RemoveTask", it),
+      );
       const hasKeys = mayBeRunning(task) && hasProtectedData(task) && savesSnapshots(task.spec);
       const database = readUnmountedDatabase(task);
       if (database !== undefined)

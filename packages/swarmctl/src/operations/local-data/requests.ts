@@ -73,19 +73,30 @@ export async function requestLocalData<Name extends LocalDataRpc>(
   });
 }
 
-/** Repeats the request with the user's consent to each risk for which it is denied. */
 export async function requestWithConsent<Name extends "ChooseCopy" | "MoveTask">(
   context: CommandContext,
   name: Name,
   request: MessageTypes[`${Name}Request`],
   what: string,
 ): Promise<LocalDataResponse> {
+  return await sendWithConsent(context, request, what, (it) =>
+    requestLocalData(context.client, name, it, what),
+  );
+}
+
+/** Repeats the request with the user's consent to each risk for which it is denied. */
+export async function sendWithConsent<Request extends object, Response>(
+  context: CommandContext,
+  request: Request,
+  what: string,
+  send: (request: Request) => Promise<Response>,
+): Promise<Response> {
   for (let acceptedRisks = context.acceptedRisks ?? []; ; ) {
     try {
-      const accepting = withConsent(request, acceptedRisks);
-      return await requestLocalData(context.client, name, accepting, what);
+      return await send(withConsent(request, acceptedRisks));
     } catch (error) {
-      const finding = error instanceof Denial ? error.finding : undefined;
+      const finding =
+        error instanceof Denial || error instanceof RpcError ? error.finding : undefined;
       if (!finding?.risk || acceptedRisks.includes(finding.risk)) throw error;
       acceptedRisks = await confirmRisks({ ...context, acceptedRisks }, [finding], what);
     }

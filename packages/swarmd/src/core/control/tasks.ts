@@ -9,7 +9,8 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTaskDirty, runtimeName, taskName } from "@swarmkit/spec";
-import { type Outcome, succeed } from "../lib/outcome.ts";
+import { denySilentWriter } from "@swarmkit/spec/local-data-operations";
+import { type Outcome, refuseWith, succeed } from "../lib/outcome.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
 import { getById, mapValue } from "./find-objects.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
@@ -44,11 +45,15 @@ export function listTasks(
 
 /** Deletes the task object immediately, as SwarmKit does. The orchestrator then creates a replacement. */
 export function removeTask(
-  { taskId }: RemoveTaskRequest,
+  request: RemoveTaskRequest,
   tx: WriteTransaction,
 ): Outcome<RemoveTaskResponse> {
+  const { taskId } = request;
   if (taskId === "") return invalidArgument;
   if (tx.get("task", taskId) === undefined) return notFound("task", taskId);
+  // Only the task shows that a lost node may still write to shared storage.
+  const denial = denySilentWriter(request, tx, ({ id }) => id === taskId);
+  if (denial !== undefined) return refuseWith("failed-precondition", denial.finding);
   return toOutcome(tx.remove("task", taskId), () => ({}));
 }
 
