@@ -103,6 +103,23 @@ test("the return to an outdated volume needs consent", async () => {
   await succeed(`${choose} --force`);
 });
 
+test.each([
+  ["node ls", true],
+  ["service scale shop_db=0", false],
+  ["service rm shop_db", false],
+])("after '%s', a refused choice advises a move: %s", async (line, canMove) => {
+  const { from, succeed, to, world } = await start("own");
+  const [volume] = from.listVolumes();
+  await succeed(`service move shop_db.1 ${to.name}`);
+  await world.do("write");
+  await succeed(line);
+  await world.wait(30_000);
+  const { stderr } = await world.run({ line: `volume choose ${volume} --node ${from.name}` });
+  expect(stderr).toContain("add --force");
+  expect(stderr.includes("service move"), stderr).toBe(canMove);
+  expect(stderr.includes("volume export"), stderr).toBe(!canMove);
+});
+
 test.each([path, "own"])("without protection, --no-copy leaves %s unasked", async (source) => {
   const { host, move, succeed, to } = await start(source, "");
   if (source === path) to.node.write(path, { other: "1" });

@@ -135,6 +135,38 @@ test.each([
   expect(starts.at(-1)).toBe("h3");
 });
 
+/** Returns the last command that the text quotes. */
+const readAdvice = (text: string) => [...text.matchAll(/'swarmctl ([^']*)'/g)].at(-1)?.[1] ?? "";
+
+test("the advice to a job that waits for a drained node's directory works", async () => {
+  const { starts, world } = await start({ ...named(job), volumes: ["/srv/data:/a"] });
+  await world.ctl("node drain h1", "service update -d --force shop_db");
+  world.hosts[1].node.write("/srv/data", { row: "h1" });
+  await world.ctl(readAdvice(await world.ctl("task why shop_db")).replace("NODE", "h2"));
+  await world.wait(30_000);
+  expect(starts).toEqual(["h1", "h2"]);
+});
+
+test("the choice of a waiting job's share is refused with advice that works", async () => {
+  const world = new AnonymousWorld();
+  world.hosts[0].node.write("/mnt/share/db", { row: "1" });
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create -d --name db --mode replicated-job --volume /mnt/share/db:/a box",
+  );
+  await world.wait(70_000);
+  await world.do("power-off h1");
+  await world.wait(200_000);
+  await world.ctl("service update -d --force db");
+  const { exitCode, stderr } = await world.run({ line: "volume choose /mnt/share/db --node h2" });
+  await world.wait(30_000);
+  expect(await world.ctl("task why db")).toContain("is waiting");
+  expect(exitCode).toBe(1);
+  await world.ctl(`${readAdvice(stderr).replace("TARGET", "/a")} --detach`);
+  await world.wait(30_000);
+  expect(await world.ctl("task why db")).toContain("has completed");
+});
+
 test("overlapping runs are further writers, which need consent once", async () => {
   const { world } = await start(named(cron));
   const line = "service update -d shop_db --cron-overlap allow";

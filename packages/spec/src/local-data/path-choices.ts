@@ -4,7 +4,7 @@ import type { Finding, Node, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isEqual } from "../equal.ts";
 import { isNodeLost } from "../fitness/judge-fitness.ts";
-import { isWanted, mayBeRunning } from "../liveness.ts";
+import { isCurrent, isWanted, mayBeRunning } from "../liveness.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
 import { type Binding, bindingsOf } from "./bindings.ts";
@@ -51,7 +51,7 @@ export function findSpelling(state: SwarmState, typed: string): string {
   return mounted.find((it) => isWithin(it, typed) && isWithin(typed, it)) ?? typed;
 }
 
-/** Every node has the same files on a share, so no choice releases a replica that waits there for a lost node. */
+/** Every node has the same files on a share, so no choice releases a task that waits there for a lost node. */
 export function findWaitingOnShare(state: SwarmState, path: string): Task | undefined {
   const awaitsLostNode = ({ directory, name, place }: Binding): boolean =>
     name === path &&
@@ -61,7 +61,8 @@ export function findWaitingOnShare(state: SwarmState, path: string): Task | unde
   return [...new Set(listDirectories(state, path).map(({ service }) => service))]
     .flatMap((name) => state.find("service", { by: "name", name }))
     .flatMap(({ id }) => state.find("task", { by: "service", serviceId: id }))
-    .find((it) => isWanted(it) && it.slot > 0 && bindingsOf(state, it).some(awaitsLostNode));
+    .filter((it) => isCurrent(it) && (it.slot > 0 || it.jobIteration !== undefined))
+    .find((it) => bindingsOf(state, it).some(awaitsLostNode));
 }
 
 export function choosePath(state: SwarmState, path: string, node: Node): PathChoice {
@@ -126,12 +127,12 @@ function listWriterHosts(state: SwarmState, path: string, node: Node): readonly 
     protectsPlace(state, service.spec),
   );
   if (!peers.some(({ mount }) => mount.name === path)) return [];
-  const isCurrent = (it: DirectoryRecord): boolean =>
+  const isMounted = (it: DirectoryRecord): boolean =>
     peers.some(
       ({ mount, service }) =>
         mount.isWritable && mount.name === it.path && service.spec.annotations.name === it.service,
     );
-  const written = listWithin(state, path).filter(([, it]) => it.isWritable && isCurrent(it));
+  const written = listWithin(state, path).filter(([, it]) => it.isWritable && isMounted(it));
   const others = written.filter(([, it]) => findNodeOf(state, it)?.id !== node.id);
   return [...new Set(others.map(([, { hostname }]) => hostname))];
 }

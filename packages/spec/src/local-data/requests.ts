@@ -251,10 +251,13 @@ function chooseDirectory(
   const rival = chooseRival(state, name, node);
   const waiting = rival ? undefined : findWaitingOnShare(state, name);
   if (waiting !== undefined) {
-    const key = `${waiting.serviceAnnotations.name}.${waiting.slot}`;
+    const service = waiting.serviceAnnotations.name;
+    const key = `${service}.${waiting.slot}`;
     const why = `it is on a share, and ${key} waits because its lost node may still write there`;
-    const remedy = `power that node off, and run 'swarmctl service move ${key} NODE --no-copy'`;
-    return deny("copy-unusable", name, why, remedy);
+    const release = waiting.jobIteration
+      ? `let the job run on any node with 'swarmctl service update ${service} --mount-role TARGET=shared'`
+      : `run 'swarmctl service move ${key} NODE --no-copy'`;
+    return deny("copy-unusable", name, why, `power that node off, and ${release}`);
   }
   if (rival === undefined && directories.size + surveys.size + leftHostnames.length === 0) {
     const why = "no task has had that path on the node, or is waiting for a choice";

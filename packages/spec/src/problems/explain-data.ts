@@ -315,8 +315,12 @@ export function explainKeptTask(
 function adviseOnMove(task: Task, isDataLost: boolean): string {
   const [written] = listVolumeMounts(task).length > 0 ? [] : listWrittenPaths(task.spec);
   const path = readAwaitedPath(task) ?? written;
-  if (path !== undefined)
-    return `put the files of ${path} on another node, unless they are on a share, and then run 'swarmctl stack deploy --home NODE' if the Compose file has a relative path, or else 'swarmctl service move ${placeName(task, false)} NODE --no-copy'`;
+  if (path !== undefined) {
+    const take = task.jobIteration
+      ? formatShellLine(["swarmctl", "volume", "choose", path, "--node", "NODE"])
+      : `swarmctl service move ${placeName(task, false)} NODE --no-copy`;
+    return `put the files of ${path} on another node, unless they are on a share, and then run 'swarmctl stack deploy --home NODE' if the Compose file has a relative path, or else '${take}'`;
+  }
   if (task.jobIteration !== undefined) {
     return isDataLost
       ? "run 'swarmctl volume choose VOLUME --node NODE --force' to continue without its data"

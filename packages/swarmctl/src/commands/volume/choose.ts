@@ -1,5 +1,5 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
-import { toData } from "@swarmkit/spec/data-model";
+import { sharersOf, toData } from "@swarmkit/spec/data-model";
 import {
   containerName,
   findMountedVolume,
@@ -7,6 +7,7 @@ import {
   toWarning,
 } from "@swarmkit/spec/local-data-operations";
 import { hasVolumeIndex } from "@swarmkit/spec/policies";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
@@ -15,7 +16,7 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { findNode } from "../../operations/find-object.ts";
 import { findDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
-import { requestWithConsent } from "../../operations/local-data/requests.ts";
+import { readLocalData, requestWithConsent } from "../../operations/local-data/requests.ts";
 import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { findVolumeNode, nodeFlag } from "./local-volume.ts";
@@ -66,7 +67,7 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       const copy =
         kind === "path"
           ? "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'"
-          : "to take the current data there, run 'swarmctl service move SERVICE.SLOT NODE', or for a job, export it to a new file between two runs, and import that with --replace";
+          : await adviseOnTransfer(context, volume);
       const first = doubt.cause === "unreachable" ? "bring that node back if you can" : copy;
       const remedy = `${first}; to continue with the chosen copy as it is, add --force`;
       throw new CliError("failed", { what, why: doubt.why, remedy });
@@ -91,6 +92,18 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     printFindings(context, [...choice.findings, ...writers.flat()]);
   },
 });
+
+/** Only a replica can be moved. */
+async function adviseOnTransfer({ client }: CommandContext, volume: string): Promise<string> {
+  const hasReplica = await readLocalData(client, (state) =>
+    sharersOf(state, volume).some(
+      ({ service: { spec } }) => (spec.replicated?.replicas ?? 0) > 0 && !isCronJob(spec),
+    ),
+  );
+  return hasReplica
+    ? "to take the current data there, run 'swarmctl service move SERVICE.SLOT NODE'"
+    : "while nothing writes to it, save the current data to a new file with 'swarmctl volume export', and load that with 'swarmctl volume import --replace'";
+}
 
 /** The swarm replaces its tasks on a discarded copy, but cannot stop other containers. */
 async function findLeftWriters(
