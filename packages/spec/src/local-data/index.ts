@@ -52,7 +52,6 @@ export {
   formatAwaitedNode,
   formatUnfitUntil,
   hasStarted,
-  hasStopped,
   isAwaitingData,
   isAwaitingLostNode,
   isAwaitingNode,

@@ -56,6 +56,7 @@ export {
 } from "./requests.ts";
 export { findSilentWriters, isOfReplica, mountsData } from "./silent-writers.ts";
 export { findCrashed, startMsMax, upMsMin } from "./staying-up.ts";
+export { hasStopped } from "./task-moves.ts";
 export { isSwarmData } from "./volume-index.ts";
 export {
   findBindWriters,

@@ -26,14 +26,13 @@ import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import { listKeptPaths, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import {
   hasStarted,
-  hasStopped,
   isStateful,
   localVolumesOf,
   moveMarkerOf,
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/local-data";
-import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
+import { hasStopped, unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { expandPaths } from "../../local-data/templated-paths.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { forgetScratchDirectories, recordDirectories } from "../../records/directories.ts";
