@@ -128,6 +128,11 @@ test.each([
     880103,
     "wait 1; safe; flush; file accept db /c=./media; flags accept solo /c=own method=pause roles=/a=shared; wait 3; flags accept solo /a=./media; writing flags no solo roles=/c=scratch",
   ],
+  [
+    "a stack's home does not bring a writer onto another one's copy unasked",
+    891788,
+    "wait 1; file accept db /a=./data /b=/srv/files/sub; file accept web /a=/srv/files/sub image=store; safe; flags yes web /b=./data",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 // Finds the data that gets another writer through a change.
 
-import type { Mount, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { savesDump } from "../backups/dump-commands.ts";
 import { mayBeRunning } from "../liveness.ts";
 import {
@@ -27,6 +27,7 @@ import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
 import { listAliases } from "./export-aliases.ts";
+import { startToMeet } from "./meeting-writers.ts";
 import {
   countReplicas,
   describeSource,
@@ -310,22 +311,6 @@ export function findUnreleased(
   return isStaged ? { before: service.previousSpec && pinned } : undefined;
 }
 
-/** Whether a global service gains a node on which the other one has a task. */
-function spreadsTo(
-  old: ServiceSpec,
-  spec: ServiceSpec,
-  other: ServiceSpec,
-  proposal: Proposal,
-): boolean {
-  if (!spec.global) return false;
-  const { state } = proposal;
-  const [stored] = state.find("service", { by: "name", name: other.annotations.name });
-  const isOther = (it: Task): boolean => it.serviceId === stored?.id && mayBeRunning(it);
-  return [...proposal.eligibleNodes(spec)]
-    .filter((it) => !proposal.eligibleNodes(old).has(it))
-    .some(({ id }) => state.find("task", { by: "node", nodeId: id }).some(isOther));
-}
-
 function judgeCowriter(
   { after, before, name, staged }: ProposedService,
   mount: Mount,
@@ -343,16 +328,15 @@ function judgeCowriter(
   const areRivals = isActive(other.spec) && compete(after, other.spec);
   if ((isRun(after) || isRun(other.spec)) && !areRivals) return undefined;
   const partner = proposal.services.get(other.spec.annotations.name);
-  const canMeet = (one: ServiceSpec, its: ServiceSpec): boolean => {
-    const nodes = proposal.eligibleNodes(its);
-    return [...proposal.eligibleNodes(one)].some((node) => nodes.has(node));
-  };
   const otherBefore = partner?.before?.spec ?? other.spec;
   const comeTogether =
     before !== undefined &&
     isPerNode(after, mount, proposal) &&
-    canMeet(after, other.spec) &&
-    (!canMeet(before.spec, otherBefore) || spreadsTo(before.spec, after, other.spec, proposal));
+    startToMeet(
+      { before: before.spec, after, mount },
+      { before: otherBefore, after: other.spec, mount: other.mount },
+      proposal,
+    );
   const becomeRivals = areRivals && !(before && compete(before.spec, otherBefore));
   const becomesData = before && isScratch(before.spec, mount) && !isScratch(after, mount);
   const becomesService = before && isRun(before.spec) && !isRun(after);

@@ -403,8 +403,13 @@ function findOutOfReach(
   const key = `${service.spec.annotations.name}.${slot}`;
   const isOwnPath = binding.kind === "path" && !isOnShare(binding.directory);
   const move = `'swarmctl service move ${key} NODE${isOwnPath ? " --no-copy" : ""}'`;
-  const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}${binding.place?.isRequired ? ", so it would stay stopped until you move it" : ""}`;
   const home = meetsConstraints(spec.task, node) && findHomeOf(proposal.state, spec);
+  // A replica at its stack's home waits only for its volumes.
+  const outcome =
+    home && binding.kind === "path"
+      ? `, so it would get whatever ${home.hostname} has at that path`
+      : ", so it would stay stopped until you move it";
+  const reason = `${key} may no longer run on ${toHostName(node).hostname}, which has its data in ${binding.kind === "path" ? "" : "volume "}${binding.name}${binding.place?.isRequired ? outcome : ""}`;
   const copy = isOwnPath ? "stop the writes, copy the directory to the new one, " : "";
   const isChosen = isOwnPath && binding.isWritable && protectsPlace(proposal.state, spec);
   const remedy = home
