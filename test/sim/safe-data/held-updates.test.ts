@@ -52,3 +52,20 @@ test("a replica whose empty mount the user has given up still restarts during a 
   await run("flags accept solo /c=spare hook=fail; wait 8; crash solo; wait 8");
   expect(listRunning()).toEqual(["1 shop_own"]);
 });
+
+test.each([
+  ["/c=/srv/photos", "/c=none", "/c=./data", "drop:shop_db:/c"],
+  ["/a=own", "/c=part", "version=2", "share:shop_db:/c"],
+])(
+  "the plan names the risks of a release after %s and an unproven %s",
+  async (proven, unproven, last, risk) => {
+    const { run, world } = await start(
+      `file accept db ${proven} host=h1; file accept web /c=part host=h1; wait 12`,
+    );
+    // The deployment also changes web, so db is staged.
+    await run(`file accept db ${unproven}`);
+    await run(`flags script web order=start-first; file accept db hook=ok ${last}`);
+    expect(world.log.at(-1)).toContain(`--accept-risk ${risk} `);
+    expect(world.log.at(-1)).toMatch(/exit 0$/);
+  },
+);

@@ -1,6 +1,7 @@
 // Compares each replica's data before and after a change. Whichever request causes it, taking data away or adding a
 // writer is a risk, which a service with protected data takes only with the user's consent.
 
+import type { TaskSpec } from "@swarmkit/proto/types";
 import { protectsData } from "../local-data/protection.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { findHoldReason } from "../releases/holds.ts";
@@ -19,8 +20,10 @@ import { type DataChange, nameRisk, type RiskKind } from "./risks.ts";
 import { replacesTasks } from "./task-rules.ts";
 import { findVolumeBinds } from "./volume-binds.ts";
 
+type Result = DataChange & Objection;
+
 const compare = cacheByIdentity((proposal: Proposal) =>
-  cacheByIdentity((change: ProposedService): readonly (DataChange & Objection)[] => {
+  cacheByIdentity((change: ProposedService): readonly Result[] => {
     const running = findRunning(change, proposal);
     // Any other version that these release was compared when it was written.
     if (!running && (change.action === "resume" || change.action === "promote")) return [];
@@ -46,13 +49,15 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     const distant = [findMissingFiles, findPartedServices, findVolumeBinds].flatMap((it) =>
       it(change, proposal),
     );
-    return [...lost, ...distant, ...added]
+    const found: readonly Result[] = [...lost, ...distant, ...added]
       .filter(({ isOnlyRisk }) => isProtected || !isOnlyRisk)
       .map((it) =>
         it.kind !== undefined && (isProtected || it.destroys)
           ? { ...it, risk: chooseName(it.kind, change.name, it, proposal) }
           : it,
       );
+    const later = isProtected && !running ? findReleaseRisks(change, proposal) : [];
+    return [...found, ...later.filter(({ risk }) => !found.some((it) => it.risk === risk))];
   }),
 );
 
@@ -65,18 +70,41 @@ function findRunning(change: ProposedService, proposal: Proposal): ProposedServi
   return running && { ...change, ...running, staged: change.before?.spec };
 }
 
-/** Until a hook has succeeded, restarts use the last version that has proved itself, with its mounts. */
-function findUnproven(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+/** Until a hook has succeeded, restarts use the last version that has proved itself. Returns that, unless it is the present one. */
+function findProvenTask(change: ProposedService, proposal: Proposal): TaskSpec | undefined {
   const { after, before } = change;
-  if (!before?.previousSpec || !hasPreDeployHook(after)) return [];
-  if (hasProvedItself(proposal.state, before, proposal.facts.nowMs ?? 0)) return [];
-  if (findHoldReason(before) !== undefined || !replacesTasks(change)) return [];
-  const proven = { ...after, task: before.previousSpec.task };
-  return findLostData({ ...change, after: proven }, proposal).map((it) => ({
+  if (!before?.previousSpec || !hasPreDeployHook(after)) return undefined;
+  if (hasProvedItself(proposal.state, before, proposal.facts.nowMs ?? 0)) return undefined;
+  if (findHoldReason(before) !== undefined || !replacesTasks(change)) return undefined;
+  return before.previousSpec.task;
+}
+
+const awaitProof = "first let the present version complete its update and stay up";
+
+function findUnproven(change: ProposedService, proposal: Proposal): readonly DataChange[] {
+  const task = findProvenTask(change, proposal);
+  if (task === undefined) return [];
+  return findLostData({ ...change, after: { ...change.after, task } }, proposal).map((it) => ({
     ...it,
     reason: `if a replica restarts before the hook has succeeded, ${it.reason}`,
-    remedy: "first let the present version complete its update and stay up",
+    remedy: awaitProof,
   }));
+}
+
+/** A staged version's release is compared with the proven version, so the plan must already name those risks. */
+function findReleaseRisks(change: ProposedService, proposal: Proposal): readonly Result[] {
+  const { after, before } = change;
+  // A dry run does not say which of its steps will be staged.
+  const task = proposal.isDeployment ? findProvenTask(change, proposal) : undefined;
+  if (!before || !task || change.isReplaced) return [];
+  const proven = { ...before, spec: { ...before.spec, task }, previousSpec: undefined };
+  return compare(proposal)({ ...change, before: proven, staged: after })
+    .filter(({ risk }) => risk !== undefined)
+    .map((it) => ({
+      ...it,
+      reason: `compared with the last version that has stayed up, ${it.reason}`,
+      remedy: awaitProof,
+    }));
 }
 
 function chooseName(
