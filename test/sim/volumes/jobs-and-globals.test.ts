@@ -135,6 +135,32 @@ test.each([
   expect(starts.at(-1)).toBe("h3");
 });
 
+test.each(
+  [job, cron].flatMap((mode) => ["far:/b", "/srv/far:/b:ro"].map((it) => [mode, it] as const)),
+)(
+  "%j needs consent to gain %s, whose files are on another node than its data",
+  async (mode, mount) => {
+    const { starts, world } = await start(named(mode));
+    const far = "--constraint node.hostname==h3 --volume far:/a";
+    await world.ctl(`service create --name web ${far} other`, "service scale web=0");
+    world.hosts[2].node.write("/srv/far", { row: "1" });
+    const line = `service update -d shop_db --volume ${mount}`;
+    const { exitCode, stderr } = await world.run({ line });
+    expect(stderr).toMatch(/job shop_db could not run: its data keeps it on h1.*drop:shop_db:\/b/s);
+    expect(exitCode).toBe(1);
+    const files = { "data.tar": toArchive({ row: "h1" }) };
+    for (const [, command] of stderr.matchAll(/'swarmctl ([^']*)'/g)) {
+      const line = command.replace("NODE", "h3").replace(/\S+\.tar/, "/shop/$&");
+      await world.run({ line, ...(line.includes("import") && { files }) });
+      await world.wait(1000);
+    }
+    starts.length = 0;
+    await world.ctl(line);
+    await world.wait(70_000);
+    expect(starts.at(-1)).toBe("h3");
+  },
+);
+
 /** Returns the last command that the text quotes. */
 const readAdvice = (text: string) => [...text.matchAll(/'swarmctl ([^']*)'/g)].at(-1)?.[1] ?? "";
 

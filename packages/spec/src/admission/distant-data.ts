@@ -16,10 +16,12 @@ import {
 import { findNodeOf, isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { listSoleWriters } from "../local-data/path-peers.ts";
-import { adviseOnChoice } from "../local-data/path-users.ts";
+import { adviseOnChoice, adviseOnJobData } from "../local-data/path-users.ts";
 import { protectsData, protectsPlace, roleOf } from "../local-data/protection.ts";
+import { runsOnEachNode } from "../local-data/volume-mounts.ts";
 import { formatShellLine, nameSome } from "../parse/index.ts";
 import { nameReason } from "../placement/reasons.ts";
+import { isCronJob } from "../policies/cron-policies.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
@@ -210,8 +212,13 @@ function isPinned({ task }: ServiceSpec): boolean {
   return Boolean(task.placement?.constraints.length);
 }
 
+function runsAsJob(spec: ServiceSpec): boolean {
+  return isJob(spec) || isCronJob(spec);
+}
+
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {
-  if (!spec.replicated?.replicas || !protectsPlace(state, spec)) return [];
+  const followsData = runsAsJob(spec) ? !runsOnEachNode(spec) : spec.replicated?.replicas;
+  if (!followsData || !protectsPlace(state, spec)) return [];
   const known = mountsOf(old).map(storageOf);
   return mountsOf(spec).filter((it) => it.source !== "" && !known.includes(storageOf(it)));
 }
@@ -240,12 +247,15 @@ export function findDistantData(
       if (hosts.length === 0) return [];
       const { hostname } = toHostName(node);
       const provide = `${mount.readonly ? "copy" : "move"} the files to ${hostname}`;
+      const who = runsAsJob(after)
+        ? `job ${name} could not run`
+        : `${name}.${slot} would stay stopped`;
       return {
         ...risk,
-        reason: `${name}.${slot} would stay stopped: its data keeps it on ${hostname}, but ${describeSource(mount)} has files on ${nameSome(hosts)}`,
+        reason: `${who}: its data keeps it on ${hostname}, but ${describeSource(mount)} has files on ${nameSome(hosts)}`,
         remedy:
           atHome.length === 0
-            ? `first bring the replica there with 'swarmctl service move'${path ? `, or ${provide}` : ""}`
+            ? `${adviseOnTies(after, tied)}${path ? `, or ${provide}` : ""}`
             : `first ${provide}, which has the stack's relative paths`,
       };
     });
@@ -259,6 +269,14 @@ export function findDistantData(
       remedy: "first bring them together with 'swarmctl service move', or use a network share",
     };
   });
+}
+
+function adviseOnTies(spec: ServiceSpec, ties: readonly Tie[]): string {
+  if (!runsAsJob(spec)) return "first bring the replica there with 'swarmctl service move'";
+  const steps = ties.map(({ name, own }) =>
+    adviseOnJobData({ kind: hostPathOf(own) ? "path" : "volume", name }),
+  );
+  return `first bring the job's data there: ${[...new Set(steps)].join("; ")}`;
 }
 
 /** A stack's home keeps a replica on its node even without data. The home's own paths are on no other node. */
