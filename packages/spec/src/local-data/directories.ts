@@ -101,6 +101,8 @@ export interface DirectoryRecord extends HostName {
   readonly isUnused?: boolean;
   /** The hosts on whose own disks the slot has left files. */
   readonly formerHostnames: readonly string[];
+  /** The host on which the slot has last left a share. It is a former host only while the slot is on a host's own disk. */
+  readonly shareHostname?: string;
   /** The hosts that the slot has left while it had no files there. One that has some after all is a former host too. */
   readonly unusedOn?: readonly string[];
   /** Set from the discovery of such files until the user has decided which directory is the data. */
@@ -136,6 +138,7 @@ export const directoryRecords: RecordKind<DirectoryRecord> = defineRecordKind<Di
     localOn: "",
     isUnused: false,
     formerHostnames: [],
+    shareHostname: "",
     unusedOn: [],
     rivalHostnames: [],
     laterHosts: [],
@@ -162,6 +165,20 @@ export function placesWriter(record: DirectoryRecord | undefined): boolean {
 
 export function isOnShare(record: DirectoryRecord | undefined): boolean {
   return record !== undefined && record.identity !== "" && !isOnOwnDisk(record);
+}
+
+/** Whether a node has the record's share at the path. A file system without a server's address may be local, as with FUSE. */
+export function hasSameShare(
+  record: DirectoryRecord | undefined,
+  found: { readonly exportPath?: string | undefined } | undefined,
+): boolean {
+  return isOnShare(record) && !!found?.exportPath && found.exportPath === record?.exportPath;
+}
+
+/** Returns what a record remembers of the share that it leaves for another host, which may or may not have it too. */
+export function leaveShare(record: DirectoryRecord): Pick<DirectoryRecord, "shareHostname"> {
+  const isLeft = record.isWritable && isOnShare(record);
+  return { shareHostname: isLeft ? record.hostname : (record.shareHostname ?? "") };
 }
 
 /** Makes a record accept whichever directory its node reports next. */

@@ -11,10 +11,10 @@ import { compareTaskStates } from "../task-state.ts";
 import { type Binding, bindingsOf } from "./bindings.ts";
 import { isOnNode, withRivals } from "./current-copies.ts";
 import { toData } from "./data.ts";
-import { isOnShare, isWithin, toHostName } from "./directories.ts";
+import { type DirectoryRecord, isOnShare, isWithin, toHostName } from "./directories.ts";
 import { findNodeOf, findStackHome, listDirectories } from "./directory-locator.ts";
 import { isTemplated } from "./local-volumes.ts";
-import { choosePath, findSpelling, relocatePath } from "./path-choices.ts";
+import { choosePath, findSpelling, findWaitingOnShare, relocatePath } from "./path-choices.ts";
 import { describeLeftUser } from "./path-users.ts";
 import { protectsData } from "./protection.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
@@ -119,6 +119,7 @@ function listLocations(state: SwarmState, service: Service, name: string): reado
 function listPaths(state: SwarmState, path: string, node: Node): readonly GivenUp[] {
   const rival = chooseRival(state, path, node);
   if (rival && "why" in rival) return [];
+  if (!rival && findWaitingOnShare(state, path)) return [];
   const left = (rival ?? choosePath(state, path, node)).leftHostnames;
   if ("why" in relocatePath(state, path, left, node)) return [];
   const written = listDirectories(state).filter((it) => it.isWritable && isWithin(it.path, path));
@@ -135,12 +136,17 @@ function listPaths(state: SwarmState, path: string, node: Node): readonly GivenU
   });
 }
 
+interface LeftMount extends GivenUp, Pick<Binding, "isFree" | "kind" | "targets"> {
+  /** Set for a path on a share, which only the target can tell whether it has too. */
+  readonly share: DirectoryRecord | undefined;
+}
+
 /** Returns nothing if the leader will refuse the move. A deployment has compared the directories of a stack's home. */
 export function listGivenUpByMove(
   state: SwarmState,
   { serviceId, slot }: Task,
   node: Node,
-): readonly (GivenUp & Pick<Binding, "isFree" | "kind" | "targets">)[] {
+): readonly LeftMount[] {
   const service = state.get("service", serviceId);
   if (!service || !protectsData(state, service.spec)) return [];
   const user = slotOfService(service, slot);
@@ -157,7 +163,7 @@ export function listGivenUpByMove(
     const { isFree, isProject, isWritable, kind, location, targets } = binding;
     const { directory, name } = expand(state, user, binding);
     if (!isWritable || binding.role === "scratch" || isProject || kind === "anonymous") return [];
-    if (isOnShare(directory) || directory?.rivalHostnames?.length) return [];
+    if (directory?.rivalHostnames?.length) return [];
     if (location && isOnNode(location.current, node.id)) return [];
     const copy = location?.current.record;
     // A node that keeps no markers has only the slot's place.
@@ -168,7 +174,8 @@ export function listGivenUpByMove(
     const isUnused = directory
       ? directory.identity === ""
       : copy !== undefined && isUnusedCopy(copy);
-    return { name, hostname: host.hostname, node: source, isUnused, isFree, kind, targets };
+    const share = isOnShare(directory) ? directory : undefined;
+    return { name, hostname: host.hostname, node: source, isUnused, isFree, kind, share, targets };
   });
 }
 

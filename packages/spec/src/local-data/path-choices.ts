@@ -14,6 +14,7 @@ import {
   hostPathOf,
   isOnShare,
   isWithin,
+  leaveShare,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
@@ -51,7 +52,7 @@ export function findSpelling(state: SwarmState, typed: string): string {
   return mounted.find((it) => isWithin(it, typed) && isWithin(typed, it)) ?? typed;
 }
 
-/** Every node has the same files on a share, so no choice releases a task that waits there for a lost node. */
+/** A choice does not release a task that waits for a lost node which may still write to its share. */
 export function findWaitingOnShare(state: SwarmState, path: string): Task | undefined {
   const awaitsLostNode = ({ directory, name, place }: Binding): boolean =>
     name === path &&
@@ -74,9 +75,6 @@ export function choosePath(state: SwarmState, path: string, node: Node): PathCho
   // The node would reject a waiting task that still expects the files that it has read elsewhere.
   const isGivenUp = (record: DirectoryRecord): boolean =>
     !record.isWritable && open.some(({ binding }) => isEqual(binding.directory, record));
-  const directories = listOfPath(state, path)
-    .filter(([, it]) => isOnShare(it) || findNodeOf(state, it)?.id === node.id || isGivenUp(it))
-    .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
   const surveys = open.map(
     ({ survey }) => [toSurveyKey(survey), { ...survey, chosenId: node.id }] as const,
   );
@@ -91,16 +89,18 @@ export function choosePath(state: SwarmState, path: string, node: Node): PathCho
   const isSeparate =
     listDirectories(state, path).some((it) => needsChoice(state, it, node)) ||
     !open.every(followsWriter);
-  return {
-    directories: new Map(directories),
-    surveys: new Map(surveys),
-    leftHostnames: isSeparate ? [] : hosts,
-  };
+  const leftHostnames = isSeparate ? [] : hosts;
+  const keepsShare = (it: DirectoryRecord): boolean =>
+    isOnShare(it) && !leftHostnames.includes(it.hostname);
+  const directories = listOfPath(state, path)
+    .filter(([, it]) => keepsShare(it) || findNodeOf(state, it)?.id === node.id || isGivenUp(it))
+    .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
+  return { directories: new Map(directories), surveys: new Map(surveys), leftHostnames };
 }
 
-/** Neither a former user of the path nor a reader that runs has to accept the node's directory. */
+/** Neither a former user of the path nor a reader that runs has to accept the node's directory, and a share is no separate copy. */
 function needsChoice(state: SwarmState, record: DirectoryRecord, node: Node): boolean {
-  if (isOnShare(record)) return true;
+  if (isOnShare(record)) return false;
   const [service] = state.find("service", { by: "name", name: record.service });
   if (service === undefined || findNodeOf(state, record)?.id !== node.id) return false;
   const sources = service.spec.task.container?.mounts.map(hostPathOf) ?? [];
@@ -121,7 +121,7 @@ export interface Relocation {
   readonly discardedNodeIds: readonly string[];
 }
 
-/** Returns the other hosts on which protected services write to the path, or to a part of it. */
+/** Returns the other hosts on which protected services write to the path, or to a part of it, or read the writers' share. */
 function listWriterHosts(state: SwarmState, path: string, node: Node): readonly string[] {
   const peers = listPathPeers(state, { isWritable: true, name: path }).filter(({ service }) =>
     protectsPlace(state, service.spec),
@@ -133,7 +133,14 @@ function listWriterHosts(state: SwarmState, path: string, node: Node): readonly 
         mount.isWritable && mount.name === it.path && service.spec.annotations.name === it.service,
     );
   const written = listWithin(state, path).filter(([, it]) => it.isWritable && isMounted(it));
-  const others = written.filter(([, it]) => findNodeOf(state, it)?.id !== node.id);
+  const sharing = written.some(([, it]) => isOnShare(it))
+    ? listWithin(state, path).filter(
+        ([, it]) =>
+          isOnShare(it) &&
+          peers.some(({ service }) => service.spec.annotations.name === it.service),
+      )
+    : [];
+  const others = [...written, ...sharing].filter(([, it]) => findNodeOf(state, it)?.id !== node.id);
   return [...new Set(others.map(([, { hostname }]) => hostname))];
 }
 
@@ -144,7 +151,10 @@ export function relocatePath(
   hostnames: readonly string[],
   node: Node,
 ): Obstacle | Relocation {
-  if (hostnames.length > 1)
+  // All hosts that have the path on a share have one copy.
+  const isSharing = (hostname: string): boolean =>
+    listWithin(state, path).some(([, it]) => it.hostname === hostname && isOnShare(it));
+  if (new Set(hostnames.map((it) => isSharing(it) || it)).size > 1)
     return {
       why: "several replicas have a directory at that path",
       remedy: "take one of them there with 'swarmctl service move SERVICE.SLOT NODE --no-copy'",
@@ -157,15 +167,18 @@ export function relocatePath(
   const obstacle =
     users.flatMap(
       (it) => findObstacle(state, it, path, node) ?? findRival(state, it, node) ?? [],
-    )[0] ?? sources.flatMap((source) => findWriter(state, path, source) ?? [])[0];
+    )[0] ??
+    sources.flatMap((it) => findUser(state, path, it, isSharing(toHostName(it).hostname)) ?? [])[0];
   if (obstacle !== undefined) return obstacle;
   const moved = listWithin(state, path)
     .filter(([key, it]) => hostnames.includes(it.hostname) && !key.endsWith(`.${it.nodeId}`))
     .filter(([, it]) => !isLeftOver(state, it) || it.isWritable);
   const move = (it: DirectoryRecord): DirectoryRecord => {
-    const left = new Set([...it.formerHostnames, ...(it.isWritable ? [it.hostname] : [])]);
+    const isOwn = it.isWritable && !isOnShare(it);
+    const left = new Set([...it.formerHostnames, ...(isOwn ? [it.hostname] : [])]);
     left.delete(host.hostname);
-    return { ...it, ...unknownDirectory, ...host, formerHostnames: [...left], rivalHostnames: [] };
+    const history = { ...leaveShare(it), formerHostnames: [...left], rivalHostnames: [] };
+    return { ...it, ...unknownDirectory, ...host, ...history };
   };
   const findings = users.flatMap((it) =>
     listTies(state, it, path, node).map(({ kind, name }) => {
@@ -186,9 +199,7 @@ export function relocatePath(
 }
 
 function listWithin(state: SwarmState, path: string): readonly [string, DirectoryRecord][] {
-  return [...listRecords(state, directoryRecords)].filter(
-    ([, it]) => isWithin(it.path, path) && !isOnShare(it),
-  );
+  return [...listRecords(state, directoryRecords)].filter(([, it]) => isWithin(it.path, path));
 }
 
 /** The node's directory must not be the separate data of another replica. */
@@ -209,20 +220,26 @@ function findRival(
   );
 }
 
-/** What a running program has yet to write cannot be in the user's copy. */
-function findWriter(state: SwarmState, path: string, source: Node): Obstacle | undefined {
+/** What a running program has yet to write cannot be in the user's copy. Nothing would take a reader off a share. */
+function findUser(
+  state: SwarmState,
+  path: string,
+  source: Node,
+  isShare: boolean,
+): Obstacle | undefined {
   if (isNodeLost(source)) return undefined;
   const task = state
     .find("task", { by: "node", nodeId: source.id })
     .filter(mayBeRunning)
     .find((it) =>
       bindingsOf(state, it).some(
-        ({ isWritable, kind, name }) => kind === "path" && isWritable && isWithin(name, path),
+        ({ isWritable, kind, name }) =>
+          kind === "path" && (isWritable || (isShare && it.slot > 0)) && isWithin(name, path),
       ),
     );
   if (task === undefined) return undefined;
   return {
-    why: `${task.serviceAnnotations.name} is still writing to it on ${toHostName(source).hostname}`,
+    why: `${task.serviceAnnotations.name} is still ${isShare ? "using" : "writing to"} it on ${toHostName(source).hostname}`,
     remedy:
       "scale that service to 0, and wait until it has stopped; then copy its last changes, and choose again",
   };

@@ -34,6 +34,7 @@ import {
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
 import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./path-peers.ts";
+import { findLastMissingBind } from "./places.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -135,11 +136,17 @@ export function listOpenPaths(state: SwarmState, given: Task): readonly OpenPath
     const stored = findRecord(state, surveyRecords, toSurveyKey(subject));
     const open = { binding, nodes, survey: stored ?? { ...noSurvey, ...subject } };
     if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
+    // Asking before the first attempt would make every failover wait for the node that has just failed.
+    if (mayLeaveShare(binding) && findLastMissingBind(state, task)) return open;
     if (isPlacedByRecord(state, binding)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying(binding) && own?.nodeId === findLastNodeId(state, task, binding)) return [];
     return open;
   });
+}
+
+function mayLeaveShare({ directory, isFree, isWritable }: Binding): boolean {
+  return isFree && isWritable && isOnShare(directory);
 }
 
 /** A stack's home overrides a record on another host. Only the loss of a writer's files there has needed the user's consent. */
@@ -177,6 +184,7 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const among = (ids: readonly string[]): string[] =>
     [...new Set(ids)].filter((id) => eligible.has(id));
   const [local, shared] = [among(survey.local), among(survey.shared)];
+  if (mayLeaveShare(binding)) return { nodeIds: orAny(shared) };
   const found = [...local, ...shared];
   // A global service's hook may use any node's files.
   const isPerNode =

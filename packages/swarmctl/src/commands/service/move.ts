@@ -83,13 +83,9 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
           ...(await readLocalData(client, (it) => findMoveGroup(it, task, task.nodeId).tasks)),
         ];
     printFindings(context, await checkMovingContainers(context, moving, { skipsCopy }));
-    if (skipsCopy)
-      await confirmRisks(
-        context,
-        await checkMovedData(context, task, target),
-        `cannot move ${key}`,
-      );
-    else await refreshTarget(context, task, target);
+    const risks = await checkMovedData(context, task, target, { skipsCopy });
+    await confirmRisks(context, risks, `cannot move ${key}`);
+    if (!skipsCopy) await refreshTarget(context, task, target);
     const request = { serviceId: task.serviceId, slot: task.slot, nodeId: target.id, skipsCopy };
     const { findings } = await requestWithConsent(
       context,

@@ -3,11 +3,13 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { findOutdatedHosts, isLaterDirectory } from "@swarmkit/spec/data-model";
+import { findOutdatedHosts, isLaterDirectory, listDirectories } from "@swarmkit/spec/data-model";
 import {
   findHost,
   fitsOnOneNode,
+  hasSameShare,
   hostPathOf,
+  isOnShare,
   replicasPerNodeMax,
   type StackHome,
   toHostName,
@@ -213,8 +215,9 @@ async function checkMove(
   const left = judge(source && (await inspectExcept(context, source, from, skipped)));
   const copy = `copy the files from ${origin}: ${formatCopy({ from, host: home.hostname, to, skipped })}`;
   // A directory that has had files may only lack its disk.
+  const share = listDirectories(facts.state, from).find((it) => it.isWritable && isOnShare(it));
   const isUnused =
-    source && left?.hasFiles === false && !findWritten(facts, source, from)?.identity;
+    source && left?.hasFiles === false && !share && !findWritten(facts, source, from)?.identity;
   const stay = `the present ones stay in ${from} on ${origin}`;
   // Only another path changes the spec, and so replaces the task.
   const mustStop = isWritten && !(isUnused && found?.hasFiles && from !== to);
@@ -236,8 +239,8 @@ async function checkMove(
   if (!isLeft(source?.id) || !data.some(({ name }) => name === from)) return mustStop;
   if (found?.hasFiles && isLaterDirectory(facts.state, mount.owner.name, to, home)) return true;
   const isLocal = data.some((it) => it.name === from && it.isOnOwnDisk);
-  const isOnShare = !isLocal && from === to && found?.hasFiles && found.isLocal === false;
-  const isCompared = isProtectedData(mount, facts) && !isOnShare && !isUnused;
+  const isSame = !isLocal && from === to && found?.hasFiles && hasSameShare(share, found);
+  const isCompared = isProtectedData(mount, facts) && !isSame && !isUnused;
   const givenUp = { name: from, hostname: origin, node: source, isUnused: false };
   const move = target && { mount, left: givenUp, target, to, skipped, mustStop };
   const risk = isCompared && move && (await judgeCopy(context, move));

@@ -2,11 +2,18 @@
 
 import type { ReportCopiesRequest, Resource } from "@swarmkit/proto/types";
 import { isEqual } from "@swarmkit/spec";
-import { protectsData, surveyRecords, toPathPrefix } from "@swarmkit/spec/data-model";
+import {
+  isLeftOver,
+  listDirectories,
+  protectsData,
+  surveyRecords,
+  toPathPrefix,
+} from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   directoryRecords,
   isBelowMount,
+  isOnShare,
   isOtherDirectory,
   isWithin,
   localIdentityPrefix,
@@ -48,10 +55,16 @@ export function recordReportedPaths(
       const identity = isOther ? old.identity : found || old.identity;
       const isLocal = identity.startsWith(localIdentityPrefix);
       const exportPath = (!isLocal && (exports[path] ?? old.exportPath)) || "";
+      const formerHostnames = listFormerHosts(
+        tx,
+        { ...old, identity },
+        localPaths[path] && !isBare,
+      );
       // A slot that has only just learned of its first files elsewhere may still return to them.
-      const mayLeave = old.formerHostnames.length === 0 || old.isDiverged === true;
+      const mayLeave = formerHostnames.length === 0 || old.isDiverged === true;
       const reported = {
         identity,
+        formerHostnames,
         foundIdentity: (isOther && (found || old.foundIdentity)) || "",
         isUnused: emptyPaths.has(path) && identity === "" && mayLeave,
         exportPath: exportPath && isProtected(tx, old) ? exportPath : "",
@@ -71,6 +84,23 @@ export function recordReportedPaths(
   for (const { key, ...reported } of changes.slice(0, countMax - outdated.length))
     changeRecord(tx, directoryRecords, key, reported);
   return changes.length > 0;
+}
+
+/** A share that the slot has left is an old copy only while nothing suggests that it is in use, under whichever address. */
+function listFormerHosts(
+  view: ReadView,
+  record: DirectoryRecord,
+  isLocal: boolean | undefined,
+): readonly string[] {
+  const { formerHostnames, hostname, path, shareHostname } = record;
+  if (!shareHostname || shareHostname === hostname) return formerHostnames;
+  if (isOnShare(record)) return formerHostnames.filter((it) => it !== shareHostname);
+  if (!isLocal || formerHostnames.includes(shareHostname) || !isProtected(view, record))
+    return formerHostnames;
+  const isInUse = listDirectories(view)
+    .filter((it) => isWithin(it.path, path) || isWithin(path, it.path))
+    .some((it) => isOnShare(it) && !isLeftOver(view, it));
+  return isInUse ? formerHostnames : [...formerHostnames, shareHostname];
 }
 
 /** The writer of a node's first files may unmount them at once, and a waiting task would then start on the earlier answers. */

@@ -48,6 +48,7 @@ import {
   isOnShare,
   isOtherDirectory,
   isWithin,
+  leaveShare,
   toHostName,
   unknownDirectory,
   usesHome,
@@ -289,7 +290,11 @@ function describeMove(
   { hostname }: HostName,
 ): Pick<
   DirectoryRecord,
-  keyof typeof unknownDirectory | "formerHostnames" | "rivalHostnames" | "unusedOn"
+  | keyof typeof unknownDirectory
+  | "formerHostnames"
+  | "rivalHostnames"
+  | "shareHostname"
+  | "unusedOn"
 > {
   if (old === undefined) return { ...unknownDirectory, formerHostnames: [] };
   if (old.hostname === hostname) return old;
@@ -297,6 +302,7 @@ function describeMove(
     [...hosts, ...(isAdded ? [old.hostname] : [])].filter((it) => it !== hostname);
   return {
     ...unknownDirectory,
+    ...leaveShare(old),
     rivalHostnames: [],
     formerHostnames: leave(
       [...new Set([...old.formerHostnames, ...(old.rivalHostnames ?? [])])],
@@ -379,7 +385,9 @@ function listStrictClaims(view: ReadView, task: Task): readonly (readonly string
     if (kind !== "path") return [];
     const expected = isWritable ? findExpected(view, task, name) : findWritten(view, task, binding);
     if (!expected || expected.identity === "") return [];
-    const isHere = !isOnOwnDisk(expected) || findNodeOf(view, expected)?.id === task.nodeId;
+    // A deployment has compared a new home's directory with the share.
+    const isEverywhere = isOnShare(expected) && !findStackHome(view, task)?.paths.includes(name);
+    const isHere = isEverywhere || findNodeOf(view, expected)?.id === task.nodeId;
     return isHere ? [[name, expected.identity]] : [];
   });
 }
