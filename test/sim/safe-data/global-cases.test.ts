@@ -80,6 +80,11 @@ test.each([
     "safe; file accept db /a=/srv/files/sub mode=global; flags accept solo /a=/srv/files:ro; flags script solo replicas=3",
     { refused: 0, started: 6 },
   ],
+  [
+    "an old copy returns to its replica, although a global service mounts the target too",
+    "safe; file accept db /a=spare:ro; file accept web /a=own image=store mode=global host=h3; grpc db /b=/mnt/share/files; file yes db /b=own",
+    { reverted: 1 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

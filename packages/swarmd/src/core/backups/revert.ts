@@ -168,12 +168,14 @@ function planRevert(
     .sort((left, right) => rank(left) - rank(right));
   const siteOf = (it: Candidate): string => copyOn(view, it, it.node.id).site;
   const { writer } = findCopy(view, revert.name, source.id) ?? {};
+  // Another user of the target may be on the old copy's node without ever having had its data.
+  const former = all.filter((it) => findUnmounted(view, revert.name, it) !== undefined);
   const own =
     all.find((it) => keyOfSlot(it.service, it.user.slot) === writer) ??
     all.find((it) =>
       findDirectory(view, it.user, revert.name)?.formerHostnames.includes(hostOf(source)),
     ) ??
-    all.find(({ node }) => node.id === source.id) ??
+    (former.length > 0 ? former : all).find(({ node }) => node.id === source.id) ??
     all.find((it) => findUnmounted(view, revert.name, it)?.slot === it.user.slot) ??
     // The replica has moved on since its data was replaced there.
     all.find(
