@@ -151,6 +151,18 @@ const cases: Readonly<Record<string, readonly [Handlers, ...string[]]>> = {
     "backup recover",
     "backup recover --drill",
   ],
+  "The drill has a service without a backup": [
+    smallBackups(
+      aLineage({ isDrill: true }),
+      aRestore("web", {
+        phase: "failed",
+        error: "the service has no backup",
+        isRecovery: true,
+        isIncomplete: true,
+      }),
+    ),
+    "backup recover --drill",
+  ],
   "The recovery is incomplete": [
     smallBackups(
       aRecovery({ imagesError: "1 of 3 layers are missing" }),

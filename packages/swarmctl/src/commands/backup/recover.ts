@@ -22,6 +22,7 @@ import { findMissingBind } from "@swarmkit/spec/directories";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { cronRecords } from "@swarmkit/spec/releases";
+import { wireTexts } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import {
   type RecoveryFlags,
@@ -114,8 +115,7 @@ export const backupRecover: AnyCommand = defineCommand<
           ]),
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
-        ({ key, record }) =>
-          `${key}: ${record.error}${lineage.isDrill || !record.isIncomplete ? "" : `; ${offerCancel(key, false)}`}`,
+        ({ key, record }) => `${key}: ${record.error}${offerStart(key, record, lineage)}`,
       ),
       ...[...stopped].flatMap(([name, cause]) =>
         failed.some(({ key }) => key === name) ? [] : cause,
@@ -130,6 +130,13 @@ export const backupRecover: AnyCommand = defineCommand<
     });
   },
 });
+
+/** A drill may have mounted production's share, so it gets this advice only where nothing else can help. */
+function offerStart(key: string, record: RestoreRecord, { isDrill }: LineageRecord): string {
+  if (!record.isIncomplete || (isDrill && !wireTexts.noBackup.parse(record.error))) return "";
+  const caution = isDrill ? ", but only if it mounts no share that production uses" : "";
+  return `; ${offerCancel(key, false)}${caution}`;
+}
 
 /** A note that applies to several services is printed once. */
 function formatRestored(restores: readonly Stored<RestoreRecord>[], nowMs: number): string {
