@@ -123,7 +123,8 @@ export function detectDivergedVolumes({ nodes, state }: SwarmFacts): Verdicts<"v
 /** Replicas that each have their own node have separate copies, between which there is nothing to choose. */
 function describeLeftVolume(state: SwarmState, name: string): readonly Divergence[] {
   const found = listCopies(state, name).flatMap((copy) => {
-    const used = findUsedInstead(state, copy);
+    // A copy that has been emptied has no files to put back.
+    const used = copy.isEmptied ? undefined : findUsedInstead(state, copy);
     const service = state.get("service", copy.serviceId);
     if (!used || !service || !protectsPlace(state, service.spec) || !writes(state, service, name))
       return [];
