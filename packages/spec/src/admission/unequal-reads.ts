@@ -6,6 +6,7 @@ import type { Mount, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { replicasPerNodeMax } from "../local-data/directories.ts";
 import { listGivenCopies } from "../local-data/global-volumes.ts";
+import { isFreshImport, isImported } from "../local-data/imports.ts";
 import { isLocalVolume } from "../local-data/local-volumes.ts";
 import { protectsPlace, roleOf } from "../local-data/protection.ts";
 import { currentOf } from "../local-data/volume-index.ts";
@@ -64,8 +65,8 @@ export function findUnequalReads(
 }
 
 /** Whether an import or a standalone container has filled the copy, and no task has written to it. */
-function isProvided({ isPerNode, serviceId }: CopyRecord): boolean {
-  return serviceId === "" && !isPerNode;
+function isProvided(copy: CopyRecord): boolean {
+  return isFreshImport(copy) || (copy.serviceId === "" && !copy.isPerNode);
 }
 
 /** A replica prefers what tasks have written, whereas a global task reads whatever its node has. */
@@ -114,7 +115,7 @@ function listGainedNodes(
 /** Whether some task would run on, or wait for, a node other than those of the copies. */
 function outgrows(spec: ServiceSpec, copies: readonly CopyRecord[]): boolean {
   // Several replicas do not follow copies that were meant to differ.
-  const isFree = countReplicas(spec) > 1 && copies.some(({ isPerNode }) => isPerNode);
+  const isFree = countReplicas(spec) > 1 && copies.some((it) => it.isPerNode && !isImported(it));
   return spec.global !== undefined || isFree || countNodes(spec) > Math.max(1, copies.length);
 }
 

@@ -62,9 +62,10 @@ export {
   describeLackedFiles,
   describeMissingCopy,
   isGlobalData,
-  listGivenCopies,
+  listGivenVolumes,
   listGlobalCopies,
 } from "./global-volumes.ts";
+export { listImports } from "./imports.ts";
 export { isLaterDirectory, listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
 export { findLeftPath } from "./left-data.ts";
 export { listLeftUsers } from "./left-users.ts";

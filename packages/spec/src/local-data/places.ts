@@ -33,10 +33,11 @@ import {
   listDirectoryMounts,
   locateDirectories,
 } from "./directory-locator.ts";
+import { isImported } from "./imports.ts";
 import { listRemoteWrites } from "./local-volumes.ts";
 import { findLabels, isStickyByProtection, protectsPlace } from "./protection.ts";
 import { awaitsSlotNode, findSlotNodeId, findSlotRecord, isSticky } from "./slot-locator.ts";
-import { formatDoubt, hasStopped, rivalFilesDoubt } from "./task-moves.ts";
+import { differentDataDoubt, formatDoubt, hasStopped, rivalFilesDoubt } from "./task-moves.ts";
 import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
@@ -74,7 +75,7 @@ export function describeDoubt({ mount, current, alternatives }: Location): strin
   const { record, onNodes } = current;
   if (alternatives.length > 0) {
     const hosts = [current, ...alternatives].map((one) => one.record.hostname);
-    return formatDoubt(mount.name, `it has different data on ${nameSome(hosts)}`);
+    return formatDoubt(mount.name, differentDataDoubt + nameSome(hosts));
   }
   if (onNodes.length > 0) return undefined;
   const doubt = isSuperseded(record)
@@ -118,7 +119,7 @@ function keepsReadData(
   { alternatives, current: { record }, isOwn }: Location,
 ): boolean {
   const isWritten = record.generation > 0 && (isOwn || !record.isPerNode) && !isUnusedCopy(record);
-  const isAnyCopy = alternatives.length > 0 && record.serviceId === "";
+  const isAnyCopy = alternatives.length > 0 && record.serviceId === "" && !isImported(record);
   if (!isWritten || isAnyCopy || reader === undefined) return false;
   return isStickyByProtection(state, reader.spec);
 }

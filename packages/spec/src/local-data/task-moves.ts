@@ -65,6 +65,7 @@ export const splitDataDoubt = "but the task's other data is on";
 /** Follows that, before a host's name. */
 export const homeDoubt = "; the stack's relative paths are on ";
 export const rivalFilesDoubt = "each have files there";
+export const differentDataDoubt = "it has different data on ";
 export const laterDataDoubt =
   "the replica has written there since the snapshot from which its service was restored";
 /** Stands between the name of a global task's node and those of the hosts with the files. */

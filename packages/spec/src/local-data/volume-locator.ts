@@ -13,6 +13,7 @@ import { usersOf } from "./copy-users.ts";
 import { type CurrentCopy, followData, isOnNode } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import { fitsOnOneNode } from "./directories.ts";
+import { findSoleImports, isFreshImport, isImported, mayReadAnyImport } from "./imports.ts";
 import { takenOverBy } from "./kept-mounts.ts";
 import { protectsPlace } from "./protection.ts";
 import { type SlotRecord, slotRecords } from "./records.ts";
@@ -104,11 +105,18 @@ export function locateVolume(
   // A task that was waiting when a hook began has a version that is no longer in force.
   const itsVersion = { ...service, spec: { ...service.spec, task: user.spec } };
   const request = { state, user, mount, service: itsVersion, owner };
-  const all = withoutIdleReservations(state, findCurrent(state, copies));
-  const last = findLastCopy(request, copies);
+  const known = withoutIdleReservations(state, findCurrent(state, copies));
+  const isFollowing =
+    protectsPlace(state, owner.spec) && !isPerNodeWriter(owner.spec, mount, state);
+  const imports = isFollowing ? findSoleImports(state, known) : undefined;
+  const all = imports ?? known;
+  const used = findLastCopy(request, copies);
+  const last = imports && used && isFreshImport(used) ? undefined : used;
   const followed = last && followData(copies, all, last);
   const own = followed && (findOwnRival(request, followed, last) ?? followed);
-  const [current, ...alternatives] = own ? [own] : findCandidates(request, all);
+  const [current, ...alternatives] = own
+    ? [own]
+    : findCandidates(request, all, imports !== undefined);
   if (current === undefined) return undefined;
   const node = chooseNode(request, current, last);
   return { mount, current, alternatives, node, isOwn: own !== undefined };
@@ -175,11 +183,17 @@ function findLastCopy(
 }
 
 /** Returns the copies for a task that has none of its own. Several mean that it is in doubt. */
-function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly CurrentCopy[] {
+function findCandidates(
+  request: Request,
+  all: readonly CurrentCopy[],
+  areImports: boolean,
+): readonly CurrentCopy[] {
   const { state, user, mount, service, owner } = request;
   const sharers = sharersOf(state, mount.name);
   const last = findRecord(state, slotRecords, keyOfSlot(owner, user.slot));
   const globals = sharers.filter((one) => isGlobal(one.service.spec) && one.mount.isWritable);
+  const differ = sharers.some((it) => it.mount.isWritable && !fitsOnOneNode(it.service.spec));
+  if (areImports && differ && !mount.isWritable) return spreadReaders(request, all) ?? [];
   if (globals.length > 0)
     return hasEmptyCopy(request, last, all) ? [] : findSoleCopy(request, globals, all);
   let candidates = all.filter((current) => !isSeparate(request, current));
@@ -198,7 +212,7 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
   const lastNodeId = mount.isWritable ? undefined : (last?.nodeId ?? findReaderNodeId(request));
   const preferences: readonly ((current: CurrentCopy) => boolean)[] = [
     (current) => nodesOf(state, current).some(({ id }) => hasWriter(state, id, mount.name)),
-    ({ record }) => record.nodeId === lastNodeId,
+    ({ record }) => record.nodeId === lastNodeId && !isFreshImport(record),
     ({ record }) => record.serviceId === owner.id,
     ({ record }) => state.get("service", record.serviceId) !== undefined,
     (current) => nodesOf(state, current).some((node) => meetsConstraints(user.spec, node)),
@@ -232,17 +246,27 @@ function findCandidates(request: Request, all: readonly CurrentCopy[]): readonly
 
 /**
  * A protected reader gets what tasks have written, as it would while they ran. Otherwise, the replicas spread over the
- * copies that the user has prepared. Returns undefined if the copies are no reason to avoid any node.
+ * copies that the user has prepared, which for imports needs consent. Returns undefined if the copies are no reason to avoid any node.
  */
 function findCopiesToRead(
-  { mount, owner, service, state, user }: Request,
+  request: Request,
   candidates: readonly CurrentCopy[],
 ): readonly CurrentCopy[] | undefined {
+  const { mount, owner, state } = request;
   if (!protectsPlace(state, owner.spec)) return undefined;
   const filled = candidates.filter(({ record }) => !isUnusedCopy(record));
   if (filled.some(({ record }) => record.isPerNode)) return undefined;
   const written = filled.filter(({ record }) => record.serviceId !== "");
   if (written.length > 0) return written;
+  const needsChoice =
+    filled.every(({ record }) => isImported(record)) && !mayReadAnyImport(state, mount.name, owner);
+  return needsChoice && filled.length > 0 ? filled : spreadReaders(request, filled);
+}
+
+function spreadReaders(
+  { mount, service, state, user }: Request,
+  filled: readonly CurrentCopy[],
+): readonly CurrentCopy[] | undefined {
   const isEverywhere = state
     .find("node", { by: "all" })
     .filter((node) => takesTasks(node) && meetsConstraints(user.spec, node))

@@ -25,9 +25,11 @@ import {
   splitDataDoubt,
 } from "../local-data/index.ts";
 import { isLocalVolume, listDataMounts, listRemoteWrites } from "../local-data/local-volumes.ts";
+import { adviseOnJobData } from "../local-data/path-users.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
+  differentDataDoubt,
   homeDoubt,
   lackedFilesDoubt,
   laterDataDoubt,
@@ -107,9 +109,11 @@ function adviseOnUnfit(task: Task, siblings: readonly Task[]): string {
   return `if you cannot, ${adviseOnMove(task, true)}`;
 }
 
-/** Whether several nodes have answered that they have files at the task's path, so that only the user can end its wait. */
+/** Whether several nodes have files in the task's volume or at its path, so that only the user can end its wait. */
 export function awaitsChoice(task: Task): boolean {
-  return readAwaitedVolume(task) !== undefined && task.status.err.endsWith(rivalFilesDoubt);
+  const { err } = task.status;
+  const hasRivals = err.endsWith(rivalFilesDoubt) || err.includes(differentDataDoubt);
+  return readAwaitedVolume(task) !== undefined && hasRivals;
 }
 
 export function explainAwaitedVolume(task: Task, volume: string): Reason {
@@ -122,9 +126,13 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     };
   if (task.status.err.includes(splitDataDoubt)) {
     const move = `swarmctl service move ${placeName(task, false)} NODE`;
-    const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";
+    const kind = volume.startsWith("/") ? "path" : "volume";
+    const how =
+      task.jobIteration === undefined
+        ? ` with '${move}'`
+        : `: ${adviseOnJobData({ kind, name: volume })}`;
     const lost = `if one is lost, ${powerOff}start without its volumes by running 'swarmctl volume choose VOLUME --node NODE --force' for each, with the other node`;
-    return { why, remedy: `bring its volumes together on one of those nodes with ${how}; ${lost}` };
+    return { why, remedy: `bring its volumes together on one of those nodes${how}; ${lost}` };
   }
   if (task.status.err.endsWith(laterDataDoubt))
     return {
@@ -152,10 +160,11 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
 
 function adviseOnLackedFiles({ nodeId, serviceAnnotations, status }: Task, volume: string): string {
   const [head = ""] = status.err.split(lackedFilesDoubt);
-  const node = ["--node", head.slice(head.indexOf(": ") + 2)];
+  const host = head.slice(head.indexOf(": ") + 2);
+  const node = ["--node", host];
   const fill = formatShellLine(["swarmctl", "volume", "import", volume, "FILE", ...node]);
   const choose = formatShellLine(["swarmctl", "volume", "choose", volume, ...node, "--force"]);
-  const exclude = `swarmctl service update ${serviceAnnotations.name} --constraint-add node.id!=${nodeId}`;
+  const exclude = `swarmctl service update ${serviceAnnotations.name} --constraint-add ${nodeId ? `node.id!=${nodeId}` : `node.hostname!=${host}`}`;
   return `import them there with '${fill}', or keep the service off that node with '${exclude}'; to start there with an empty volume, run '${choose}'`;
 }
 

@@ -69,9 +69,9 @@ export interface CopyRecord extends CopyMarker {
   readonly isUnused?: boolean;
   /** Set while the node reports that the copy has no files, although it has had some. */
   readonly isEmptied?: boolean;
-  /** Whether `volume import` has filled the copy. The marker says so only until a task starts on it. */
-  readonly isImported?: boolean;
-  /** The IDs of the global services whose tasks may start without this volume's files, because the user has accepted that. */
+  /** When `volume import` gave the copy its first files, in Unix milliseconds. The next task erases that from the marker. */
+  readonly importedAt?: number;
+  /** The IDs of the services whose tasks may start without this volume's imported files, or on any import, because the user has accepted that. */
   readonly splitFor?: readonly string[];
 }
 
@@ -106,7 +106,7 @@ export const copyRecords: RecordKind<CopyRecord> = defineRecordKind<CopyRecord>(
     basedOn: "",
     isUnused: false,
     isEmptied: false,
-    isImported: false,
+    importedAt: 0,
     splitFor: [],
   },
 );

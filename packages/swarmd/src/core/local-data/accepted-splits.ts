@@ -1,8 +1,8 @@
-// A node can become eligible for a global service without a change, so the consent to a split outlasts its request.
+// A node can become eligible for a service without a change, so the consent to a split outlasts its request.
 
 import type { Message } from "@swarmkit/proto/types";
 import { type AdmittedChange, nameRisk, readIntent, targetOf } from "@swarmkit/spec/admission";
-import { listGivenCopies } from "@swarmkit/spec/data-model";
+import { listImports } from "@swarmkit/spec/data-model";
 import type { WriteTransaction } from "../store/types.ts";
 import { putCopy } from "./volume-copies.ts";
 
@@ -13,13 +13,13 @@ export function recordAcceptedSplits(
   request: Message,
 ): void {
   const spec = (createService ?? updateService ?? restoreService ?? stageService)?.spec;
-  if (!spec?.global) return;
+  if (spec === undefined) return;
   const { name } = spec.annotations;
   const accepted = readIntent(request)?.acceptedRisks ?? [];
   const [service] = tx.find("service", { by: "name", name });
   for (const mount of spec.task.container?.mounts ?? []) {
     if (!service || !accepted.includes(nameRisk("split", name, targetOf(mount)))) continue;
-    const [copy] = listGivenCopies(tx, spec, mount);
+    const [copy] = listImports(tx, mount.source);
     if (copy === undefined || copy.splitFor?.includes(service.id)) continue;
     const others = copy.splitFor?.filter((id) => tx.get("service", id)) ?? [];
     putCopy(tx, { ...copy, splitFor: [...others, service.id] });

@@ -76,7 +76,7 @@ export function reportCopies(
     name,
     isUnused: emptyNames.has(name) && mayBeUnused(known.get(name)),
     isEmptied: emptyNames.has(name) && !mayBeUnused(known.get(name)),
-    isImported: wasImported(toMarker(marker ?? {}), known.get(name)),
+    importedAt: findImportedAt(toMarker(marker ?? {}), known.get(name)),
   }));
   if (reported.length > reportedCopiesMax || !reported.every(isValid))
     return refuse("invalid-argument", "the report has too many volumes, or an invalid one");
@@ -140,8 +140,15 @@ function mayBeUnused(old: CopyRecord | undefined): boolean {
   return old === undefined || old.presence !== "reported" || old.isUnused === true;
 }
 
-function wasImported({ dataId, usedBy }: CopyMarker, old: CopyRecord | undefined): boolean {
-  return usedBy === "volume import" || (old?.isImported === true && old.dataId === dataId);
+/** An import in place of files that tasks have written restores that copy's own data. */
+function findImportedAt(
+  { dataId, usedAt, usedBy }: CopyMarker,
+  old: CopyRecord | undefined,
+): number {
+  const isKnown = old?.dataId === dataId;
+  if (isKnown && old.importedAt) return old.importedAt;
+  const wasWritten = isKnown && old.serviceId !== "" && !old.isUnused;
+  return usedBy === "volume import" && !wasWritten ? usedAt : 0;
 }
 
 const listStacks = cacheByIdentity(

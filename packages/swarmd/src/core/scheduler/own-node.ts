@@ -5,11 +5,13 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   type DataNode,
+  describeLackedFiles,
   failsOver,
   findDataNode,
   findKeptNodeId,
   findSlotNodeId,
   isSticky,
+  listGivenVolumes,
   listLaterData,
   listMounted,
   locateDirectories,
@@ -63,6 +65,8 @@ export type NodeDecision =
   | { readonly kind: "wait"; readonly reason: string; readonly until?: Millis | undefined }
   | { readonly kind: "anywhere" };
 
+type Context = WaitContext & { readonly awaited: AwaitedNodes; readonly isPlan?: boolean };
+
 const anywhere: NodeDecision = { kind: "anywhere" };
 
 /** Whether `chooseOwnNode` could ever return anything but `anywhere` for the task, given the service's current spec. */
@@ -94,7 +98,29 @@ export function chooseOwnNode(
   view: ReadView,
   nodes: Pick<NodeSet, "get" | "values">,
   filters: readonly Filter[],
-  context: WaitContext & { readonly awaited: AwaitedNodes; readonly isPlan?: boolean },
+  context: Context,
+): NodeDecision {
+  const decision = followData(task, view, nodes, filters, context);
+  // A plan precedes the user's consent to a split.
+  if (decision.kind === "wait" || context.isPlan || listGivenVolumes(view, task).length === 0)
+    return decision;
+  const possible =
+    decision.kind === "assign"
+      ? [decision.node]
+      : [...nodes.values()].filter((it) => judge(filters, it) === undefined);
+  const doubts = possible.map(({ id }) => describeLackedFiles(view, { ...task, nodeId: id }));
+  const reason = doubts.find((it) => it !== undefined);
+  if (reason === undefined) return decision;
+  const node = possible[doubts.indexOf(undefined)];
+  return node === undefined ? { kind: "wait", reason } : { kind: "assign", node };
+}
+
+function followData(
+  task: Task,
+  view: ReadView,
+  nodes: Pick<NodeSet, "get" | "values">,
+  filters: readonly Filter[],
+  context: Context,
 ): NodeDecision {
   const service = findServiceOf(view, task);
   if (service === undefined) return anywhere;
