@@ -160,7 +160,10 @@ export function recordDirectories(
     const last = mount.readonly ? old : findDirectory(tx, user, path);
     // A hook does not decide where its owner's data is.
     if (isRun && old !== undefined) continue;
-    if (last !== undefined && last.nodeId !== nodeId && !mount.readonly)
+    // Scratch space goes to any node, so it takes nobody's data along, unless the stack's home has moved.
+    const leads =
+      roleOf(findLabels(tx, user), mount) !== "scratch" || isProjectPath(tx, user, path);
+    if (last !== undefined && last.nodeId !== nodeId && !mount.readonly && leads)
       moveOtherRecords(tx, user, last, toHostName(node));
     putRecord(tx, directoryRecords, key, {
       isFile: false,
