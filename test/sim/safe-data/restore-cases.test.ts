@@ -291,6 +291,11 @@ test.each([
     "wait 1; safe; file accept db /a=part; file accept db replicas=2; file yes db rename=store; after 1 power-off h2; file yes store rename=db; flags no db replicas=1; power-on h2; wait 10; undo; flags script db replicas=2; wait 6",
     { reverted: 0, started: 6 },
   ],
+  [
+    "a restore does not silently merge two hosts' copies in a directory that the replicas share now",
+    "file accept db /a=spare replicas=2; safe; wait 6; backup db; file accept db /a=/srv/files/sub; restore script db first",
+    { saved: 1, restored: 0 },
+  ],
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

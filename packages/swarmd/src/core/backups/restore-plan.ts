@@ -11,12 +11,13 @@ import {
 } from "@swarmkit/spec/backups";
 import {
   bindingsOf,
+  findDirectory,
   listMounted,
   listSlots,
   protectsData,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
-import { isOnOwnDisk, isWithin } from "@swarmkit/spec/directories";
+import { isOnOwnDisk, isOnShare, isWithin } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations";
@@ -88,7 +89,7 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
       return obstacle(
         `${nested}, although it has no backup of its own; move it out of that directory, or add --force to keep them only in the old copy`,
       );
-    const host = assignNode(nodes, assignments, replica, wanted.value);
+    const host = assignNode(request, nodes, assignments, replica, wanted.value);
     if (!host.ok) return host;
     const left = describeLeftVolume(request, host.value, wanted.value);
     if (left !== undefined) return obstacle(left);
@@ -150,14 +151,15 @@ function describeMerges(assignments: readonly Assignment[]): readonly string[] {
   // An archive's path has the slot, and then the name of the volume that was saved.
   const savedAs = ({ archive }: Wanted): string | undefined =>
     archive?.path.replace(/^\/[^.]*\.\d+\./, "");
-  return assignments.flatMap(({ host, slot, wanted }) =>
+  return assignments.flatMap(({ host, savedOn, slot, wanted }) =>
     wanted.flatMap((data) => {
       const first = assignments.find(
         (it) => it.host.nodeId === host.nodeId && it.wanted.some(({ name }) => name === data.name),
       );
       const filled = first?.wanted.find(({ name }) => name === data.name);
       if (!filled || filled === data) return [];
-      if (!data.isSoleDump && savedAs(filled) === savedAs(data)) return [];
+      const isSameCopy = first?.savedOn === savedOn && savedAs(filled) === savedAs(data);
+      if (!data.isSoleDump && (isSameCopy || hasSameArchive(filled, data))) return [];
       return `replicas ${first?.slot} and ${slot} ${data.isSoleDump ? "have a dump each" : "had separate data"}, but share ${data.name} now, which can get only that of replica ${first?.slot}`;
     }),
   );
@@ -207,6 +209,7 @@ function pairReplicas(
 
 /** Replicas that shared a copy when they were saved share it again if they can. Otherwise different data needs different nodes. */
 function assignNode(
+  request: RestoreRequest,
   nodes: NodeChoice,
   earlier: readonly Assignment[],
   { savedOn, slot }: Replica,
@@ -219,13 +222,26 @@ function assignNode(
       ),
     );
   const sharer = listWanting(() => true).find(
-    (it) => it.savedOn === savedOn && nodes.mayJoin(slot, it.host),
+    (it) =>
+      (it.savedOn === savedOn && nodes.mayJoin(slot, it.host)) ||
+      wanted.some(({ name }) => shareDirectory(request, name, [slot, it.slot])),
   );
   if (sharer !== undefined) return succeed(nodes.join(slot, sharer.host));
   const taken = listWanting((one, other) => !hasSameArchive(one, other)).map(
     ({ host }) => host.nodeId,
   );
   return nodes.choose(slot, taken);
+}
+
+/** A protected directory moves with all of its writers, so a restore cannot part the replicas that have one. */
+function shareDirectory(
+  { view, service }: RestoreRequest,
+  path: string,
+  slots: readonly [number, number],
+): boolean {
+  if (!path.startsWith("/") || !protectsData(view, service.spec)) return false;
+  const [one, other] = slots.map((it) => findDirectory(view, userOfSlot(view, service, it), path));
+  return one !== undefined && !isOnShare(one) && one.nodeId === other?.nodeId;
 }
 
 export function hasSameArchive(one: Wanted, other: Wanted): boolean {
