@@ -10,6 +10,7 @@ import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findBlockedReplicas, findMissingFiles } from "./distant-data.ts";
+import { findStrandedReplicas } from "./earlier-nodes.ts";
 import { findHiddenFiles } from "./hidden-files.ts";
 import { findLostData } from "./lost-data.ts";
 import { findOverlappingRuns } from "./overlapping-runs.ts";
@@ -32,13 +33,16 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     // One change cannot both lift the protection and take the data away.
     const specs = [change.after, change.before?.spec, running?.before?.spec, ...former];
     const mayReturn = mayBeRenamed && change.before === undefined;
-    if (!mayReturn && !specs.some((spec) => spec?.task.container?.mounts.length)) return [];
+    const stranded = findStrandedReplicas(running ?? change, proposal);
+    const hasMounts = specs.some((spec) => spec?.task.container?.mounts.length);
+    if (!mayReturn && !hasMounts && stranded.length === 0) return [];
     const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     // A staged version's hook may have written data too.
     const lost = [change, running ?? []].flat().flatMap((it) => findLostData(it, proposal));
     if (isProtected)
       lost.push(
+        ...stranded,
         ...findUnproven(change, proposal),
         ...findHiddenFiles(change, proposal),
         ...findBlockedReplicas(running ?? change, proposal),

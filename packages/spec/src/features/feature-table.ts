@@ -264,6 +264,8 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     consequence: "tasks start without their data, and risky changes are accepted",
     firstUse: "consent",
     promotion: "consent",
+    beforeDowngrade:
+      "run 'swarmctl cluster update --defaults docker' first, and follow the other steps in docs/reference/downgrades.md",
   },
 };
 

@@ -58,6 +58,7 @@ export {
   type Mounting,
   nameAnonymousVolume,
 } from "./displaced.ts";
+export { blocksSafeDefaults, findReleaseBar } from "./earlier-nodes.ts";
 export {
   describeLackedFiles,
   describeMissingCopy,

@@ -19,6 +19,7 @@ export { adviseOnFullNetwork, formatFullNetworks, fullNetworksIn } from "./full-
 export { findHookOwner, isImageMatched, isMatched } from "./match-service.ts";
 export type { NodeAttribute } from "./node-attributes.ts";
 export {
+  adviseOnEarlierRelease,
   adviseOnReason,
   diagnoses,
   formatNoNode,
@@ -26,6 +27,7 @@ export {
   hasDiagnosis,
   hasReason,
   joinReasons,
+  nameReason,
   parseReasons,
   type ReasonCode,
   suggestsNode,

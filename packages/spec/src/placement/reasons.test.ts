@@ -20,6 +20,7 @@ const texts: Record<ReasonCode, string> = {
   volume: "cannot fulfill requested CSI volume mounts on 2 nodes",
   address: "networks a and b have no free address for 2 nodes",
   copy: "volumes cannot be copied on 2 nodes",
+  "earlier-release": "swarmd is too old for protected data on 2 nodes",
   pressure: "low disk space, inodes or memory on 2 nodes",
   affinity: "affinity rules not satisfied on 2 nodes",
   "outdated-directory": "outdated copy of a directory on 2 nodes",

@@ -24,6 +24,7 @@ export type ReasonCode =
   | "volume"
   | "address"
   | "copy"
+  | "earlier-release"
   | "outdated-directory"
   | "missing-files"
   | "pressure"
@@ -84,6 +85,10 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
     words: "volumes cannot be copied",
     remedy: () => "upgrade swarmd on a node that should run the task",
   },
+  "earlier-release": {
+    words: "swarmd is too old for protected data",
+    remedy: (update) => adviseOnEarlierRelease(update, "that node"),
+  },
   "outdated-directory": {
     words: "outdated copy of a directory",
     remedy: () =>
@@ -112,6 +117,10 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
     suggestsNode: true,
   },
 };
+
+export function adviseOnEarlierRelease(update: string, hosts: string): string {
+  return `upgrade ${hosts} with 'swarmctl up HOST --upgrade'; or, if the service may start without its files, run '${update} --protect-data=false'`;
+}
 
 /** The diagnoses that clients act on. Any other diagnosis is only shown. */
 export const diagnoses = {

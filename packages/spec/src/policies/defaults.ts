@@ -63,6 +63,9 @@ export function readSetting<T>(
   cluster: ClusterSpec | undefined,
 ): T {
   const isStated = Boolean(readLabel(spec.annotations.labels, policy.label));
-  const isSafe = cluster !== undefined && readPolicy(defaultsPolicy, cluster) === "safe";
-  return isSafe && !isStated ? safe : readPolicy(policy, spec);
+  return hasSafeDefaults(cluster) && !isStated ? safe : readPolicy(policy, spec);
+}
+
+export function hasSafeDefaults(cluster: ClusterSpec | undefined): boolean {
+  return cluster !== undefined && readPolicy(defaultsPolicy, cluster) === "safe";
 }

@@ -43,6 +43,7 @@ import { splitMark } from "../pods/members.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { writerObstacles } from "../records/one-offs.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative, formatSpan } from "../text/time.ts";
@@ -57,6 +58,12 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
   const { err } = task.status;
   const why = `it ${err}`;
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
+  if (hasReason(err, "earlier-release")) {
+    const annotations = task.serviceAnnotations;
+    const owner = ownerIdOf({ annotations }) ?? annotations.name;
+    const update = `swarmctl service update ${owner}`;
+    return { why, remedy: adviseOnReason({ code: "earlier-release", networks: [] }, update) };
+  }
   if (err.endsWith(reconnectingObstacle))
     return {
       why,

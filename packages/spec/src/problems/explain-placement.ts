@@ -3,6 +3,7 @@
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { takesTasks } from "../fitness/index.ts";
 import { meetsConstraints } from "../index.ts";
+import { runsEarlierRelease } from "../local-data/earlier-nodes.ts";
 import { formatShellLine } from "../parse/index.ts";
 import {
   adviseOnReason,
@@ -12,7 +13,9 @@ import {
   suggestsNode,
   type WaitReason,
 } from "../placement/index.ts";
+import { adviseOnEarlierRelease } from "../placement/reasons.ts";
 import { listMembers } from "../pods/members.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../text/quantity.ts";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
@@ -76,6 +79,16 @@ const refinements: Readonly<Partial<Record<ReasonCode, Refinement>>> = {
         : describePlugins(task),
     remedy: ({ reason }) => adviseOnNetworks(reason),
   },
+  "earlier-release": {
+    detail: nameEarlierNodes,
+    remedy: (situation) => {
+      const annotations = situation.task.serviceAnnotations;
+      // A run is protected by its owner's labels.
+      const owner = ownerIdOf({ annotations }) ?? annotations.name;
+      const update = `swarmctl service update ${owner}`;
+      return adviseOnEarlierRelease(update, nameEarlierNodes(situation) || "that node");
+    },
+  },
   "host-port": { detail: ({ task }) => hostPorts(task).map(formatPort).join(", ") },
   "max-replicas": {
     detail: ({ task }) => `the limit is ${task.spec.placement?.maxReplicas ?? 0} per node`,
@@ -122,6 +135,11 @@ function rank({ code }: WaitReason, { nodes }: Reach): number {
   if (code === "constraints") return nodes.length > 0 ? 2 : 0;
   if (code === "unavailable") return nodes.some(isUnavailable) ? -1 : 1;
   return 0;
+}
+
+function nameEarlierNodes({ reach, task }: Situation): string {
+  const nodes = reach.nodes.filter(({ id }) => task.nodeId === "" || id === task.nodeId);
+  return nameSome(nodes.filter(runsEarlierRelease).map(nodeName));
 }
 
 function isUnavailable(node: Node): boolean {

@@ -40,6 +40,7 @@ import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { checkRestart } from "../local-data/earlier-nodes.ts";
 import { nothingHeld } from "../local-data/restore-holds.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { listClaims, putClaim, removeClaims } from "../records/claims.ts";
@@ -100,6 +101,8 @@ export function queueRestore(
   const old = found?.serviceId === target.value.id ? found : undefined;
   if (found !== undefined && isRestoreActive(found))
     return obstacle(`service ${name} is already being restored; wait, or add --cancel`);
+  const stranded = checkRestart(tx, tx.find("task", { by: "service", serviceId: target.value.id }));
+  if (stranded !== undefined) return stranded;
   const request = {
     id: ids(),
     serviceId: target.value.id,

@@ -36,6 +36,7 @@ import { formatRestoreCommand } from "@swarmkit/spec/text";
 import type { ControlContext } from "../control/context.ts";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { checkRestart } from "../local-data/earlier-nodes.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { findRecord, putRecord } from "../records/records.ts";
@@ -85,6 +86,8 @@ export function revertCopy(
     return isEqual(old.reverts, reverts)
       ? succeed({ service, restoreId: old.id })
       : obstacle(`service ${service} is being restored; wait for that to finish`);
+  const stranded = checkRestart(tx, tx.find("task", { by: "service", serviceId }));
+  if (stranded !== undefined) return stranded;
   const isReplaced = (one: Revert): boolean => reverts.some((it) => it.target === one.target);
   // Its end would release the data that the other restore has left incomplete.
   if (old.isIncomplete && !(old.reverts.length > 0 && old.reverts.every(isReplaced)))

@@ -2,9 +2,8 @@
 
 import type { ClusterSpec, NodeSpec } from "@swarmkit/proto/types";
 import { checkLeaderNeeds } from "@swarmkit/spec/admission";
-import { listFeatures } from "@swarmkit/spec/features";
+import { blocksSafeDefaults } from "@swarmkit/spec/data-model";
 import { floatingIpPolicy } from "@swarmkit/spec/floating-ip";
-import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
 import { encryptsNetworks, findEncryptionNeed, knownAddressesOf } from "@swarmkit/spec/overlay";
 import { nameSome } from "@swarmkit/spec/parse";
 import {
@@ -50,10 +49,7 @@ export function checkClusterLabels(
 /** Refuses safe defaults while a worker's swarmd would discard the volumes that they promise to keep. */
 function checkWorkers(spec: ClusterSpec, before: ClusterSpec, view: ReadView): Refusal | undefined {
   if (findNewPolicies([defaultsPolicy], spec, before).length === 0) return undefined;
-  const earlier = view
-    .find("node", { by: "all" })
-    .filter((it) => it.role === "WORKER" && !listFeatures(it).includes("safe-defaults"))
-    .filter((it) => readLabel(it.description?.engine?.labels, reportedLabels.version));
+  const earlier = view.find("node", { by: "all" }).filter((it) => blocksSafeDefaults(it, before));
   if (earlier.length === 0) return undefined;
   return refuse(
     "failed-precondition",

@@ -11,6 +11,7 @@ import type {
 import { isTaskDirty, runtimeName, taskName } from "@swarmkit/spec";
 import { denySilentWriter } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, refuseWith, succeed } from "../lib/outcome.ts";
+import { checkRestart } from "../local-data/earlier-nodes.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
 import { getById, mapValue } from "./find-objects.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
@@ -50,11 +51,12 @@ export function removeTask(
 ): Outcome<RemoveTaskResponse> {
   const { taskId } = request;
   if (taskId === "") return invalidArgument;
-  if (tx.get("task", taskId) === undefined) return notFound("task", taskId);
+  const task = tx.get("task", taskId);
+  if (task === undefined) return notFound("task", taskId);
   // Only the task shows that a lost node may still write to shared storage.
   const denial = denySilentWriter(request, tx, ({ id }) => id === taskId);
   if (denial !== undefined) return refuseWith("failed-precondition", denial.finding);
-  return toOutcome(tx.remove("task", taskId), () => ({}));
+  return checkRestart(tx, [task]) ?? toOutcome(tx.remove("task", taskId), () => ({}));
 }
 
 function narrowingQueries(filters: ListTasksRequestFilters): readonly Query<"task">[] {

@@ -1,8 +1,9 @@
 // The scheduler's node filters. They are created once per group of equivalent tasks and evaluated against many nodes.
 
 import type { Task } from "@swarmkit/proto/types";
-import { nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { isEqual, nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { isLanNetwork, supportsLanNetworks } from "@swarmkit/spec/addresses";
+import { findLabels, findReleaseBar } from "@swarmkit/spec/data-model";
 import { toHostName } from "@swarmkit/spec/directories";
 import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
@@ -15,7 +16,7 @@ import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import { listOutdatedDirectories, listPathVerdicts } from "../records/directories.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
-import type { ReadView } from "../store/types.ts";
+import type { ReadView, StoreEvent } from "../store/types.ts";
 import { addressFilter } from "./address-filter.ts";
 import { borrowReservations, lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
@@ -110,6 +111,20 @@ export function directoryFilters(task: Task, view: ReadView): readonly Filter[] 
     };
   });
   return [...outdated, ...lacking];
+}
+
+/** Depends on labels that change without a new task, so it is rebuilt for each attempt. The gateway keeps no data. */
+export function releaseFilters(task: Task, view: ReadView): readonly Filter[] {
+  if (task.spec.container === undefined || isGatewayTask(task)) return [];
+  const isBarred = findReleaseBar(view, findLabels(view, task));
+  if (isBarred === undefined) return [];
+  return [{ isStatic: true, passes: ({ node }) => !isBarred(node), reason: "earlier-release" }];
+}
+
+export function affectsReleaseFilters(event: StoreEvent): boolean {
+  if (event.kind !== "update" || (event.table !== "service" && event.table !== "cluster"))
+    return false;
+  return !isEqual(event.old.spec.annotations.labels, event.object.spec.annotations.labels);
 }
 
 function copyFilter({ annotations }: Task): Filter | undefined {

@@ -31,7 +31,7 @@ import { CanaryRooms, type Turn } from "./canary-rooms.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
-import { directoryFilters, filtersFor } from "./filters.ts";
+import { affectsReleaseFilters, directoryFilters, filtersFor, releaseFilters } from "./filters.ts";
 import { chooseFollowedNode, type FollowedNode, findFollowedNode } from "./followed-node.ts";
 import { LeavingTasks } from "./leaving-tasks.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -80,7 +80,7 @@ export class Scheduler implements Component {
   readonly #rules = new PlacementRules();
   /** The services whose tasks have been placed or stopped since the last pass. Empty in a swarm without rules. */
   readonly #shiftedIds = new Set<string>();
-  /** Set when a moved directory's record has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
+  /** Set when a moved directory's record or a label has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
   #areRulesStale = false;
   readonly #rebalancer: Rebalancer;
   /** The entries of `#preassigned` that have not been tried since they were added. */
@@ -131,7 +131,10 @@ export class Scheduler implements Component {
       nodes: this.#nodes,
       rules: this.#rules,
       filtersFor: (task) =>
-        filtersFor(task, this.#volumes, this.#addresses).concat(directoryFilters(task, store)),
+        filtersFor(task, this.#volumes, this.#addresses).concat(
+          directoryFilters(task, store),
+          releaseFilters(task, store),
+        ),
     });
   }
 
@@ -186,7 +189,7 @@ export class Scheduler implements Component {
 
   #learnRules(event: StoreEvent, store: Batch): void {
     const { id } = event.object;
-    this.#areRulesStale ||= affectsDirectoryFilters(store, event);
+    this.#areRulesStale ||= affectsDirectoryFilters(store, event) || affectsReleaseFilters(event);
     const wasEmpty = this.#rules.isEmpty;
     if (event.table === "service") this.#rules.put(id, store);
     if (wasEmpty && this.#rules.isEmpty) return;
@@ -212,7 +215,7 @@ export class Scheduler implements Component {
   /** Returns the filters for a task that can go to only one node. */
   #filtersForOne(task: Task, store: Batch): readonly Filter[] {
     const fixed = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
-    const own = [...fixed, ...directoryFilters(task, store)];
+    const own = [...fixed, ...directoryFilters(task, store), ...releaseFilters(task, store)];
     if (this.#rules.isEmpty) return own;
     const rules = this.#rules.build(task, { view: store, nodes: this.#nodes });
     return [...own, ...selectFilters(rules, false, findLeavingNodes(task, store))];

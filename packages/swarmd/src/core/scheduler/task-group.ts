@@ -5,7 +5,7 @@ import type { Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
-import { directoryFilters } from "./filters.ts";
+import { directoryFilters, releaseFilters } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import {
   findLeavingNodes,
@@ -94,7 +94,11 @@ export class TaskGroup {
     const isAlone = rules.filters.length > 0 && this.key === uniqueKey(this.sample);
     const leaving = isAlone ? findLeavingNodes(this.sample, view) : [];
     this.#rules = rules;
-    const own = [...this.#ownFilters, ...directoryFilters(this.sample, view)];
+    const own = [
+      ...this.#ownFilters,
+      ...directoryFilters(this.sample, view),
+      ...releaseFilters(this.sample, view),
+    ];
     this.#filters = [...own, ...selectFilters(rules, false, leaving)];
     this.#softFilters = selectFilters(rules, true, leaving);
   }
