@@ -224,7 +224,7 @@ function assignNode(
   const sharer = listWanting(() => true).find(
     (it) =>
       (it.savedOn === savedOn && nodes.mayJoin(slot, it.host)) ||
-      wanted.some(({ name }) => shareDirectory(request, name, [slot, it.slot])),
+      wanted.some((data) => shareDirectory(request, data, [slot, it.slot])),
   );
   if (sharer !== undefined) return succeed(nodes.join(slot, sharer.host));
   const taken = listWanting((one, other) => !hasSameArchive(one, other)).map(
@@ -236,11 +236,11 @@ function assignNode(
 /** A protected directory moves with all of its writers, so a restore cannot part the replicas that have one. */
 function shareDirectory(
   { view, service }: RestoreRequest,
-  path: string,
+  { kind, name }: Wanted,
   slots: readonly [number, number],
 ): boolean {
-  if (!path.startsWith("/") || !protectsData(view, service.spec)) return false;
-  const [one, other] = slots.map((it) => findDirectory(view, userOfSlot(view, service, it), path));
+  if (kind !== "path" || !protectsData(view, service.spec)) return false;
+  const [one, other] = slots.map((it) => findDirectory(view, userOfSlot(view, service, it), name));
   return one !== undefined && !isOnShare(one) && one.nodeId === other?.nodeId;
 }
 
