@@ -133,6 +133,11 @@ test.each([
     891788,
     "wait 1; file accept db /a=./data /b=/srv/files/sub; file accept web /a=/srv/files/sub image=store; safe; flags yes web /b=./data",
   ],
+  [
+    "an empty mount counts as data once its node has been told to start the task",
+    921162,
+    "wait 1; safe; flush; files h1 /srv/data; file accept db /c=spare; wait 4; backup db; wait 8; return; after 1 power-off h1; after 4 power-on h1; crash db; wait 6; flags accept db /c=own",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

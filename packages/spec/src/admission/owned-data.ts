@@ -1,7 +1,7 @@
 // Lists the data that the replicas of a service have before a change. The service may have been removed already.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Mount, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Resource, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted, mayBeRunning } from "../liveness.ts";
 import { type Binding, bindingsOf } from "../local-data/bindings.ts";
 import { hostPathOf } from "../local-data/directories.ts";
@@ -63,9 +63,9 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
     tasks.some((it) => isWanted(it) && it.nodeId === "") &&
     mayBeFreed(proposal, service);
   // A removed service's task can write its first files until its node reports that it has stopped.
-  const isRunning = placed.some(mayBeRunning);
+  const isRunning = placed.some((it) => mayBeRunning(it) || isAboutToStart(it));
   // Redis is certain to write its keys as it stops.
-  const hasUnsaved = isRunning && isRedis(spec.task);
+  const hasUnsaved = placed.some(mayBeRunning) && isRedis(spec.task);
   const slots = new Set([
     ...listSlots(state, service),
     ...(isGone ? listLeftSlots(state, spec) : []),
@@ -92,6 +92,14 @@ export function listOwned(proposal: Proposal, service: Service): readonly OwnedD
   const keyOf = ({ binding, mount, slot }: OwnedData): string =>
     [mount.target, sourceOf(spec, mount, slot), binding?.node?.id].join();
   return [...Map.groupBy(all, keyOf).values()].flatMap((alike) => alike[0] ?? []);
+}
+
+/** A node that has been told to run a task can start it before it learns of the change. */
+function isAboutToStart({ desiredState, status }: Task): boolean {
+  return (
+    desiredState === "RUNNING" &&
+    ["ASSIGNED", "ACCEPTED", "PREPARING", "READY"].includes(status.state)
+  );
 }
 
 /** A waiting task can start between a deployment's steps, once another service has let go of the data that they share. */
