@@ -947,6 +947,11 @@ export interface ChangeIntent extends Message {
   readonly acceptedRisks: readonly string[];
   /** The client tells its user how to accept a risk. Any other client's findings say so in their remedy. */
   readonly explainsRisks: boolean;
+  /**
+   * The client has compared the protected data that a move, a choice or a new home gives up with the copy that replaces
+   * it, and its user has accepted any difference. Otherwise, such a request needs consent to each drop risk.
+   */
+  readonly hasComparedCopies: boolean;
 }
 
 /** Says how thorough the check is. */

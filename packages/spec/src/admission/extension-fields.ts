@@ -12,6 +12,7 @@ export function toIntent(parts: Partial<ChangeIntent>): ChangeIntent {
     acceptedCodes: [],
     acceptedRisks: [],
     explainsRisks: true,
+    hasComparedCopies: false,
     isReviewed: false,
     stack: "",
     isRollback: false,

@@ -17,7 +17,7 @@ import { replacedName } from "./activation.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 import { listGivenUp } from "./current-copies.ts";
 import { toData } from "./data.ts";
-import { directoryRecords, toHostName } from "./directories.ts";
+import { directoryRecords, homeRecords, toHostName } from "./directories.ts";
 import { findNodeOf } from "./directory-locator.ts";
 import { findUnmovedService } from "./given-up.ts";
 import { addsEmptyCopy } from "./global-volumes.ts";
@@ -39,6 +39,13 @@ import {
 } from "./records.ts";
 import { chooseRival } from "./rival-directories.ts";
 import { findSilentWriters, isOfReplica, mountsData } from "./silent-writers.ts";
+import {
+  type Consent,
+  findUncompared,
+  listLeftByChoice,
+  listLeftByHome,
+  listLeftByMove,
+} from "./uncompared.ts";
 import {
   divideCopies,
   findCopy,
@@ -119,8 +126,26 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
   // A move that copies volumes waits for the task's stop, or fails.
   const isGivenUp = (it: wire.Task): boolean =>
     !group?.volumes.length && isOfReplica(it, task.serviceAnnotations.name, slot);
-  const risk = denySilentWriter(request, state, isGivenUp);
+  const risk =
+    denySilentWriter(request, state, isGivenUp) ??
+    denyUncomparedMove(state, move, readIntent(request));
   return risk ?? { ...accept(write(moveRecords, key, move)), findings };
+}
+
+function denyUncomparedMove(
+  state: SwarmState,
+  { serviceId, skipsCopy, slot, targetId }: MoveRecord,
+  consent: Consent | undefined,
+): Denial | undefined {
+  const task = state.find("task", { by: "slot", serviceId, slot }).find(isWanted);
+  const target = state.get("node", targetId);
+  if (!skipsCopy || !task || !target) return undefined;
+  return denyUncompared(consent, () => listLeftByMove(state, task, target));
+}
+
+function denyUncompared(...input: Parameters<typeof findUncompared>): Denial | undefined {
+  const finding = findUncompared(...input);
+  return finding && { status: "failed-precondition", finding };
 }
 
 /** Denies a request that gives up a task which may still write to shared storage, unless it has consent. */
@@ -188,18 +213,31 @@ function clearMoves({ nodeId }: wire.ClearMovesRequest, state: SwarmState): Deci
 }
 
 /** The tasks on the copies that the choice gives up are replaced without their node's confirmation. */
-function choose(request: wire.ChooseCopyRequest, state: SwarmState, freshId: string): Decision {
-  const decision = planChoice(request, state, freshId);
+function choose(
+  request: wire.ChooseCopyRequest,
+  state: SwarmState,
+  freshId: string,
+  consent: Consent | undefined = readIntent(request),
+): Decision {
+  const node = state.get("node", request.nodeId);
+  if (node === undefined) return denyUnknown("node", request.nodeId);
+  const decision = planChoice(request, state, node, freshId);
   if ("finding" in decision) return decision;
   const isGivenUp = (task: wire.Task): boolean =>
     decision.discardedNodeIds.includes(task.nodeId) && mountsData(task, request.name);
-  return denySilentWriter(request, state, isGivenUp) ?? decision;
+  const listLeft = () => listLeftByChoice(state, request.name, node);
+  return (
+    denySilentWriter(request, state, isGivenUp) ?? denyUncompared(consent, listLeft) ?? decision
+  );
 }
 
-function planChoice(request: wire.ChooseCopyRequest, state: SwarmState, freshId: string): Decision {
+function planChoice(
+  request: wire.ChooseCopyRequest,
+  state: SwarmState,
+  node: wire.Node,
+  freshId: string,
+): Decision {
   const { name, nodeId, contents, force } = request;
-  const node = state.get("node", nodeId);
-  if (node === undefined) return denyUnknown("node", nodeId);
   const holder = findHolder(state, { operation: "choice", volumes: [name] });
   if (holder !== undefined) return denyHeld(holder);
   if (toData(name).kind === "path") return chooseDirectory(request, state, node);
@@ -358,22 +396,28 @@ function releaseCopy(
   return accept(...writes.slice(0, writesMax));
 }
 
-/** Judges a record with which an older client moves a task, cancels a move or chooses a copy, as that request. */
+/** Judges a stack's new home, and a record with which an older client moves a task, cancels a move or chooses a copy. */
 export function checkRecordedRequest(
   state: SwarmState,
   resource: wire.Resource,
+  consent?: Consent,
 ): Denial | undefined {
+  if (resource.kind === homeRecords.kind)
+    return denyUncompared(consent, () =>
+      listLeftByHome(state, keyOf(homeRecords, resource), homeRecords.read(resource)),
+    );
   if (resource.kind === moveRecords.kind) {
     const key = keyOf(moveRecords, resource);
     const move = moveRecords.read(resource);
     const old = findRecord(state, moveRecords, key);
     if (old !== undefined && old.error === "" && move.error !== "")
       return checkCancelable(key, old);
-    return move.phase === "requested" && move.error === "" ? checkReplaceable(key, old) : undefined;
+    if (move.phase !== "requested" || move.error !== "") return undefined;
+    return checkReplaceable(key, old) ?? denyUncomparedMove(state, move, consent);
   }
   const copy = resource.kind === copyRecords.kind ? copyRecords.read(resource) : undefined;
   if (copy?.presence !== "chosen") return undefined;
-  const decision = choose({ ...copy, force: true, contents: "" }, state, copy.dataId);
+  const decision = choose({ ...copy, force: true, contents: "" }, state, copy.dataId, consent);
   if ("finding" in decision) return decision;
   // After a version conflict, such a client repeats a decision that it has made from older records.
   const summarize = (it: CopyRecord): string =>

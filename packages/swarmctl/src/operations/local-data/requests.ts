@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { putRecord, removeRecord } from "@swarmkit/proto/records";
 import type { Finding, LocalDataResponse, MessageTypes } from "@swarmkit/proto/types";
+import { readIntent, withIntent } from "@swarmkit/spec/admission";
 import {
   type CopyLease,
   copyLeaseMs,
@@ -73,6 +74,7 @@ export async function requestLocalData<Name extends LocalDataRpc>(
   });
 }
 
+/** The caller has compared the copies, and its user has accepted any difference. */
 export async function requestWithConsent<Name extends "ChooseCopy" | "MoveTask">(
   context: CommandContext,
   name: Name,
@@ -80,8 +82,13 @@ export async function requestWithConsent<Name extends "ChooseCopy" | "MoveTask">
   what: string,
 ): Promise<LocalDataResponse> {
   return await sendWithConsent(context, request, what, (it) =>
-    requestLocalData(context.client, name, it, what),
+    requestLocalData(context.client, name, asCompared(it), what),
   );
+}
+
+/** Tells the leader that the data which the request gives up has been compared with the copy that replaces it. */
+export function asCompared<Request extends object>(request: Request): Request {
+  return withIntent(request, { ...readIntent(request), hasComparedCopies: true });
 }
 
 /** Repeats the request with the user's consent to each risk for which it is denied. */

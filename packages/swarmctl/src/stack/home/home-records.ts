@@ -14,6 +14,7 @@ import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { asCompared } from "../../operations/local-data/requests.ts";
 import type { Present } from "../present.ts";
 import type { Destination } from "./relative-mounts.ts";
 
@@ -52,7 +53,8 @@ export async function replaceHome(
       why: "another deployment has changed its home",
       remedy: "deploy again",
     });
-  await putRecord(client, homeRecords, stack, home, stored?.resource);
+  const call: typeof client.call = (name, request) => client.call(name, asCompared(request));
+  await putRecord({ call }, homeRecords, stack, home, stored?.resource);
 }
 
 /** An unchanged service is not sent to the leader, which would otherwise record this. */

@@ -13,6 +13,7 @@ import type {
   UpdateResourceRequest,
   UpdateResourceResponse,
 } from "@swarmkit/proto/types";
+import { readIntent } from "@swarmkit/spec/admission";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { checkRecordedRequest } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, refuse, refuseWith, succeed } from "../lib/outcome.ts";
@@ -63,10 +64,11 @@ export function listResources(
 }
 
 export function createResource(
-  { annotations, kind, payload }: CreateResourceRequest,
+  request: CreateResourceRequest,
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<CreateResourceResponse> {
+  const { annotations, kind, payload } = request;
   if (annotations === undefined || annotations.name === "") {
     return refuse("invalid-argument", "Resource must have a name");
   }
@@ -78,7 +80,7 @@ export function createResource(
     kind,
     payload,
   };
-  const denial = checkRecordedRequest(tx, resource);
+  const denial = checkRecordedRequest(tx, resource, readIntent(request));
   if (denial !== undefined) return refuseWith(denial.status, denial.finding);
   const created = tx.create("resource", resource);
   if (!created.ok && created.reason === "kind-unregistered") {
@@ -92,9 +94,10 @@ export function createResource(
 
 /** Fields omitted from the request are left unchanged. */
 export function updateResource(
-  { resourceId, resourceVersion, annotations, payload }: UpdateResourceRequest,
+  request: UpdateResourceRequest,
   tx: WriteTransaction,
 ): Outcome<UpdateResourceResponse> {
+  const { resourceId, resourceVersion, annotations, payload } = request;
   if (resourceId === "" || resourceVersion === undefined) {
     return refuse("invalid-argument", "must include ID and version");
   }
@@ -106,7 +109,8 @@ export function updateResource(
   }
   // A client with a stale version must get the conflict, after which it reads the record again.
   const isCurrent = annotations && resourceVersion.index === resource.meta.version.index;
-  const denial = isCurrent && checkRecordedRequest(tx, { ...resource, annotations });
+  const denial =
+    isCurrent && checkRecordedRequest(tx, { ...resource, annotations }, readIntent(request));
   if (denial) return refuseWith(denial.status, denial.finding);
   const updated = tx.update("resource", {
     ...resource,
