@@ -215,7 +215,9 @@ export class AnonymousVolumes {
   async checkFilled(name: string): Promise<void> {
     if (!(await this.isPledged(name))) return;
     const why = `the files of volume ${name} are still in the anonymous volume of a task that started before they were protected`;
-    const remedy = `restart it once with 'swarmctl service update --force ${serviceOfKeptVolume(name)}', which keeps them`;
+    // On a drained or paused node, the restart would stop the replica and never start it again.
+    const activate = `swarmctl node activate ${this.#options.tasks()[0]?.nodeId ?? "NODE"}`;
+    const remedy = `if its node is drained or paused, first run '${activate}'; restart it once with 'swarmctl service update --force ${serviceOfKeptVolume(name)}', which keeps them, and then try again`;
     throw new VolumeError(409, `${why}; ${remedy}`);
   }
 
