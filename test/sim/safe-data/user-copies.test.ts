@@ -1,7 +1,8 @@
 // The swarm switches to a copy that the user has made only if it has everything, or with consent.
 import { expect, test } from "vitest";
-import type { Files } from "../node/memory-files.ts";
+import { DataDisk, type Files, Share } from "../node/memory-files.ts";
 import { toArchive } from "../node/memory-programs.ts";
+import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 import { Scenario } from "./scenario.ts";
 
 const path = "/srv/files";
@@ -253,3 +254,48 @@ test("the choice among a global service's copies is refused too", async () => {
   for (const { node } of world.hosts) node.write("each", { file: "1" });
   await refuse("volume choose each --node h2 --force", "the tasks of agent keep their own");
 });
+
+test.each([true, false])(
+  "a choice leaves an old copy unless both nodes have one share (%s)",
+  async (isSame) => {
+    const world = new AnonymousWorld();
+    const [from, to] = world.hosts.map(({ node }) => node);
+    const share = new Share();
+    from.mount(path, isSame ? share : new DataDisk());
+    from.write(path, { rows: "1" });
+    await world.ctl("cluster update --defaults safe", "node pause h2", "node pause h3");
+    await world.ctl(`service create --name db --volume ${path}:/a box`, "service scale db=0");
+    if (isSame) to.mount(path, share);
+    else to.write(path, { rows: "1" });
+    const output = await world.ctl("node activate h2", `volume choose ${path} --node h2`);
+    expect(/discarded|revert/.test(output), output).toBe(!isSame);
+  },
+);
+
+test.each(["return to that data", "keep the new data instead"])(
+  "the advice to %s works for copies that diverged before the switch",
+  async (aim) => {
+    const world = new AnonymousWorld();
+    await world.ctl(
+      "node pause h2",
+      "node pause h3",
+      "service create --name db --volume own:/a box",
+    );
+    const first = world.write("first");
+    await world.ctl("service update --force db", "node activate h2");
+    await world.do("power-off h1");
+    await world.wait(120_000);
+    const later = world.write("later");
+    await world.do("power-on h1");
+    await world.wait(30_000);
+    await world.ctl("cluster update --defaults safe");
+    await world.wait(30_000);
+    const { stdout } = await world.run({ line: "status" });
+    const [, advice] =
+      new RegExp(`${aim}, run 'swarmctl ([^']*)'`).exec(stdout.replace(/\s+/g, " ")) ??
+      expect.fail(stdout);
+    await world.ctl(advice);
+    await world.wait(30_000);
+    expect(world.read()).toEqual(aim.startsWith("return") ? first : later);
+  },
+);

@@ -199,8 +199,15 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
   if (left === undefined) return [];
   const node = dataLeftOn(task) === task.nodeId ? undefined : names.get(dataLeftOn(task) ?? "");
   const [only, ...others] = listVolumeMounts(task);
-  const choose = `'swarmctl volume choose ${only && others.length === 0 ? only.name : "VOLUME"} --node NODE'`;
-  const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${formatShellLine([node ?? "NODE"])} --no-copy' when the node is available`;
+  const choice = `swarmctl volume choose ${only && others.length === 0 ? only.name : "VOLUME"} --node`;
+  const choose = `'${choice} NODE'`;
+  const host = formatShellLine([node ?? "NODE"]);
+  // With protection, a move without a copy is a risk, whereas diverged copies are there to be chosen from.
+  const isProtected = readLabel(task.annotations.labels, taskMarkers.keepsVolumes) !== undefined;
+  const command = isProtected
+    ? `${choice} ${host}`
+    : `swarmctl service move ${placeName(task, false)} ${host} --no-copy`;
+  const back = `to return to that data, run '${command}' when the node is available`;
   const lost = `to return to that data, bring back the host that has it, find it with 'swarmctl volume ls --local', and run ${choose}; if no host has it, restore a backup`;
   const keep = `'swarmctl service move ${placeName(task, false)} ${formatShellLine([names.get(task.nodeId) ?? task.nodeId])} --no-copy'`;
   const prevent = declinesStickyVolumes(task.serviceAnnotations)

@@ -1,5 +1,6 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
-import { sharersOf, toData } from "@swarmkit/spec/data-model";
+import { listDirectories, sharersOf, toData } from "@swarmkit/spec/data-model";
+import { hasSameShare } from "@swarmkit/spec/directories";
 import {
   containerName,
   findMountedVolume,
@@ -73,9 +74,13 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       throw new CliError("failed", { what, why: doubt.why, remedy });
     }
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
+    const sharing = kind === "path" ? await listSharingHosts(context, volume, inspection) : [];
     const choice = await requestWithConsent(context, "ChooseCopy", request, what);
     if (kind === "volume") await inspectCopy(client, node, volume);
-    const losers = nodes.filter(({ id }) => choice.discardedNodeIds.includes(id));
+    const losers = nodes.filter(
+      (it) =>
+        choice.discardedNodeIds.includes(it.id) && !sharing.includes(it.description?.hostname),
+    );
     // A node that cannot be asked marks its copy when it reconnects.
     const reachable = losers.filter(({ status }) => status.state === "READY");
     await Promise.allSettled(reachable.map((other) => inspectCopy(client, other, volume)));
@@ -92,6 +97,16 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     printFindings(context, [...choice.findings, ...writers.flat()]);
   },
 });
+
+/** A host that has the chosen node's share keeps the live files, so nothing is discarded there. */
+async function listSharingHosts(
+  { client }: CommandContext,
+  path: string,
+  found: Parameters<typeof hasSameShare>[1],
+): Promise<readonly (string | undefined)[]> {
+  const records = await readLocalData(client, (state) => listDirectories(state, path));
+  return records.filter((it) => hasSameShare(it, found)).map(({ hostname }) => hostname);
+}
 
 /** Only a replica can be moved. */
 async function adviseOnTransfer({ client }: CommandContext, volume: string): Promise<string> {
