@@ -1,4 +1,4 @@
-// Tests `swarmctl up --upgrade` on hosts with systemd and Docker Engine. The previous release's own swarmctl installs the
+// Tests `swarmctl up --upgrade` on hosts with systemd and Docker Engine. An earlier release's own swarmctl installs the
 // swarm, and creates a stack, the gateway, a sticky database, a cron job, a held canary, a user and a backup. The tests
 // run in order.
 import { join } from "node:path";
@@ -23,14 +23,16 @@ import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 import { offerRestic } from "../lib/hosts/restic-source.ts";
 
-/** Release 0.4.0. */
-const oldCommit = "1fc9b518";
-const title = "a swarm of the previous release with an application";
+const releases = [
+  { version: "0.4.0", commit: "1fc9b518" },
+  { version: "0.5.0", commit: "871faf7f" },
+];
+const title = "a swarm of an earlier release with an application";
 const isPossible =
   hasGoEngine("up-upgrade.test.ts") &&
   hasProgramsFor(title, ["openssl", "pebble", "psql", "restic", "rsync"]) &&
   hasCondaProgramsFor(title, ["minio", "traefik"]) &&
-  (await hasReleaseFor(title, oldCommit)) &&
+  (await hasReleaseFor(title, releases[0].commit)) &&
   (await hasDebianHostsFor(title));
 
 /** On a new machine, this includes a build of the previous release. */
@@ -62,8 +64,8 @@ let backupId: string;
 let certificates: readonly string[];
 let acknowledged: readonly string[];
 
-describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
-  beforeAll(installOldRelease, setupTimeoutMs);
+describe.runIf(isPossible).each(releases)(`${title}: $version`, { timeout: 600_000 }, (release) => {
+  beforeAll(() => installOldRelease(release.commit), setupTimeoutMs);
 
   afterAll(async () => {
     pebble?.stop();
@@ -74,7 +76,7 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
 
   test("is upgraded with no task restarted and no request failed", async () => {
     const containers = await listContainers();
-    expect(containers).toHaveLength(12);
+    expect(containers, containers.join("\n")).toHaveLength(12);
     await operator.installBuilt(await readTree(ownArchitecture()));
     const stopClients = startClients();
     const upgrade = await operator.run(["up", "--upgrade", ...names]);
@@ -153,8 +155,8 @@ describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
   });
 });
 
-async function installOldRelease(): Promise<void> {
-  const release = await buildInstallTree(oldCommit);
+async function installOldRelease(commit: string): Promise<void> {
+  const release = await buildInstallTree(commit);
   hosts = await DebianHosts.start(names);
   operator = await Operator.install(hosts, release);
   await prepareHosts();
@@ -282,11 +284,11 @@ async function collectLines(script: string): Promise<readonly string[]> {
   return (await Promise.all(names.map(read))).flat().sort();
 }
 
-/** The host, name and start time of every running container, except the cron job's. */
+/** The host, name and start time of every running container, except those of the cron job and of a backup's verification. */
 function listContainers(): Promise<readonly string[]> {
   const inspect = "docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
   return collectLines(
-    `docker ps --format '{{.Names}}' | grep -v -e ^tick- -e ^swarmkit-volume-keeper- | xargs -r ${inspect}`,
+    `docker ps --format '{{.Names}}' | grep -v -e ^tick- -e ^db-verify- -e ^swarmkit-volume-keeper- | xargs -r ${inspect}`,
   );
 }
 
