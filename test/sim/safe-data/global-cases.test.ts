@@ -85,6 +85,11 @@ test.each([
     "safe; file accept db /a=spare:ro; file accept web /a=own image=store mode=global host=h3; grpc db /b=/mnt/share/files; file yes db /b=own",
     { reverted: 1 },
   ],
+  ...["h1", "h2", "h3"].map((host): [string, string, object] => [
+    `a share returns to a global writer that has since been constrained to ${host}`,
+    `safe; file accept db /a=/mnt/share/files mode=global; file yes db host=${host}; flags yes db /a=/srv/files`,
+    { reverted: 1 },
+  ]),
 ])("%s", async (_, steps, counts) => {
   const scenario = await runSequence({ seed: 1, steps: steps.split("; ") });
   expect(scenario.counts).toMatchObject(counts);

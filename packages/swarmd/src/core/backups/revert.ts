@@ -17,11 +17,12 @@ import {
   findCopy,
   findDirectory,
   keyOfSlot,
+  listDirectories,
   listMountings,
   type Mounting,
   protectsData,
 } from "@swarmkit/spec/data-model";
-import { isDataPath, toHostName, toVolumeName } from "@swarmkit/spec/directories";
+import { isDataPath, isOnShare, toHostName, toVolumeName } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { inForce } from "@swarmkit/spec/in-force";
 import {
@@ -167,7 +168,7 @@ function planRevert(
   const mountings = eligible.filter(({ name }) => name === target);
   const writers = mountings.filter((it) => it.isWritable);
   const all = (writers.length > 0 ? writers : mountings)
-    .map((it) => ({ ...it, node: findTargetNode(view, it, source) }))
+    .map((it) => ({ ...it, node: findTargetNode(view, it, source, revert.name) }))
     .sort((left, right) => rank(left) - rank(right));
   const siteOf = (it: Candidate): string => copyOn(view, it, it.node.id).site;
   const { writer } = findCopy(view, revert.name, source.id) ?? {};
@@ -220,14 +221,25 @@ function rank({ service }: Mounting): number {
 }
 
 /** The data goes where the slot has it now. A volume whose node is lost returns to that of the old copy. */
-function findTargetNode(view: ReadView, { kind, name, user }: Mounting, source: Node): Node {
-  if (user.slot === 0) return source;
+function findTargetNode(view: ReadView, mounting: Mounting, source: Node, oldName: string): Node {
+  const { kind, name, user } = mounting;
+  if (user.slot === 0) return findGlobalNode(view, mounting, source, oldName);
   const { node, place } = bindingsOf(view, user).find((it) => it.name === name) ?? {};
   const task = view
     .find("task", { by: "slot", serviceId: user.serviceId, slot: user.slot })
     .find(isWanted);
   const present = node ?? view.get("node", place?.nodeId ?? task?.nodeId ?? "");
   return present === undefined || (kind === "volume" && isNodeLost(present)) ? source : present;
+}
+
+/** A share is listed on only one of its nodes, but has been the data of the global tasks on the others too. */
+function findGlobalNode(view: ReadView, { user }: Mounting, source: Node, oldName: string): Node {
+  const isShare = listDirectories(view, oldName).some(
+    (it) => it.nodeId === source.id && isOnShare(it),
+  );
+  if (!isShare || meetsConstraints(user.spec, source)) return source;
+  const allowed = view.find("node", { by: "all" }).filter((it) => meetsConstraints(user.spec, it));
+  return allowed.find((it) => !isNodeLost(it)) ?? source;
 }
 
 function checkTarget(view: ReadView, target: Candidate): Refusal | undefined {
