@@ -138,6 +138,11 @@ test.each([
     921162,
     "wait 1; safe; flush; files h1 /srv/data; file accept db /c=spare; wait 4; backup db; wait 8; return; after 1 power-off h1; after 4 power-on h1; crash db; wait 6; flags accept db /c=own",
   ],
+  [
+    "a reader keeps the copy that it has read last, not the one beside its slot's former data",
+    921526,
+    "wait 1; safe; file accept db /a=spare:ro; file accept web /a=spare /b=anonymous mode=global; rejoin h1; ctl accept node drain h3 --move-volumes; grpc db canary=1 /b=own; after 2 new-leader; file yes web version=2; file script db rename=store; file yes store rename=db; writing file accept web /a=anonymous; after 1 power-off h1",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -17,7 +17,7 @@ import { findSoleImports, isFreshImport, isImported, mayReadAnyImport } from "./
 import { takenOverBy } from "./kept-mounts.ts";
 import { protectsPlace } from "./protection.ts";
 import { type SlotRecord, slotRecords } from "./records.ts";
-import { keyOfSlot } from "./slot-locator.ts";
+import { keyOfSlot, tracksSlots } from "./slot-locator.ts";
 import { findCopy, findCurrent, listCopies } from "./volume-index.ts";
 import {
   isPerNodeWriter,
@@ -190,7 +190,7 @@ function findCandidates(
 ): readonly CurrentCopy[] {
   const { state, user, mount, service, owner } = request;
   const sharers = sharersOf(state, mount.name);
-  const last = findRecord(state, slotRecords, keyOfSlot(owner, user.slot));
+  const last = findLastRecord(request);
   const globals = sharers.filter((one) => isGlobal(one.service.spec) && one.mount.isWritable);
   const differ = sharers.some((it) => it.mount.isWritable && !fitsOnOneNode(it.service.spec));
   if (areImports && differ && !mount.isWritable) return spreadReaders(request, all) ?? [];
@@ -290,6 +290,14 @@ function findSoleCopy(
     .filter((it) => writers.some((one) => meetsConstraints(one.service.spec.task, it)));
   if (node === undefined || other !== undefined || !meetsConstraints(user.spec, node)) return [];
   return all.filter((it) => isOnNode(it, node.id));
+}
+
+/** A slot's record outlasts its last writable mount, but no longer follows its tasks. */
+function findLastRecord(request: Request): SlotRecord | undefined {
+  const { owner, state, user } = request;
+  const record = findRecord(state, slotRecords, keyOfSlot(owner, user.slot));
+  if (record === undefined || tracksSlots(state, owner.spec)) return record;
+  return (findReaderNodeId(request) ?? record.nodeId) === record.nodeId ? record : undefined;
 }
 
 /** A slot that writes nothing has no record, so only its tasks tell which copy it has read. */
