@@ -43,3 +43,11 @@ test("a task that is told to keep its volumes and to stop at once leaves its fil
   const { disks } = scenario.world;
   expect(disks.hosts.flatMap((it) => disks.read(it, "shop_db-anon.2.b.b49cd414"))).not.toEqual([]);
 });
+
+test("a move hands an anonymous volume's files to a named volume that has yet to get them", async () => {
+  const steps =
+    "safe; file accept db /a=anonymous; wait 4; power-off h1; wait 30; file no db /a=own; ctl accept node drain h1 --move-volumes; power-on h1; wait 30";
+  const { counts, world } = await runSequence({ seed: 1, steps: steps.split("; ") });
+  expect(counts).toMatchObject({ accepted: 0 });
+  expect(world.listRunningMounts()).toMatchObject([{ host: "h2", source: "shop_own" }]);
+});

@@ -3,6 +3,7 @@
 import { dirname, join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { wireTexts } from "@swarmkit/spec/text";
 import { messageOf } from "../../base/message-of.ts";
@@ -34,12 +35,15 @@ export async function takeOverVolumes(
 async function hasFilesFor(
   { markers }: LocalVolumes,
   name: string,
-  { jobIteration, serviceAnnotations, slot }: Task,
+  { annotations, jobIteration, serviceAnnotations, slot }: Task,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { state, usedBy, writer } = (await markers.find(name, signal)).marker;
   const isOwn = ["", slotKey(serviceAnnotations.name, slot)].includes(writer);
-  return state === "current" && !usedBy.startsWith(copiedPrefix) && (isOwn || !!jobIteration);
+  // A move releases its task when the copy is complete, which the marker learns only afterward.
+  const isMoved = readLabel(annotations.labels, taskMarkers.awaitsVolumes) !== undefined;
+  const isComplete = state === "current" || (state === "incoming" && isMoved);
+  return isComplete && !usedBy.startsWith(copiedPrefix) && (isOwn || !!jobIteration);
 }
 
 async function takeOver(
@@ -70,7 +74,11 @@ async function takeOver(
         throw new ExecutorError("rejected", `volume ${to} ${why}`, { cause: error });
       },
     );
-  await volumes.markers.change(from, signal, (it) => ({ ...it, usedBy: copiedPrefix + to }));
+  await volumes.markers.change(from, signal, (it) => ({
+    ...it,
+    state: "current",
+    usedBy: copiedPrefix + to,
+  }));
 }
 
 /** A copy that cannot fit would fill the disk under the node's other tasks before it fails. */
