@@ -143,6 +143,11 @@ test.each([
     921526,
     "wait 1; safe; file accept db /a=spare:ro; file accept web /a=spare /b=anonymous mode=global; rejoin h1; ctl accept node drain h3 --move-volumes; grpc db canary=1 /b=own; after 2 new-leader; file yes web version=2; file script db rename=store; file yes store rename=db; writing file accept web /a=anonymous; after 1 power-off h1",
   ],
+  [
+    "a first task that starts as its service is removed leaves an old copy",
+    941069,
+    "wait 1; safe; grpc db replicas=0; file yes db /b=/srv/files/sub; ctl yes stack rm shop",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

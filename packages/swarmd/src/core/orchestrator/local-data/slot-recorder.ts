@@ -5,6 +5,8 @@ import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isCurrent, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   bindingsOf,
+  findDirectory,
+  findLabels,
   findSlotNodeId,
   guardsRemoteWrites,
   isLeftOver,
@@ -60,8 +62,10 @@ export class SlotRecorder implements Component {
       followMounts(store, event);
       if (event.table === "task" && event.kind === "update") {
         const service = store.get("service", event.object.serviceId);
-        if (service === undefined) recordLeftover(store, event.object);
-        else if (hasStarted(event.object)) recordTask(store, service, event.object);
+        if (service === undefined) {
+          recordLeftover(store, event.object);
+          recordFirstDirectories(store, event.object);
+        } else if (hasStarted(event.object)) recordTask(store, service, event.object);
         if (hasStarted(event.object) && !hasStarted(event.old))
           forgetScratchDirectories(store, expandPaths(store, event.object));
       } else if (event.table === "task" && event.kind === "remove") {
@@ -166,6 +170,19 @@ function recordLeftover(store: Batch, task: Task): void {
       isIndexed: true,
     }),
   );
+}
+
+/** A replica's first task can start as its protected service is removed. Its files are listed only if their directories have records. */
+function recordFirstDirectories(store: Batch, task: Task): void {
+  // A report can skip states, so a task that has had a container may have run.
+  const { container, state } = task.status;
+  if (!container?.containerId || state === "REJECTED" || moveMarkerOf(task) !== undefined) return;
+  const isReplica = task.slot > 0 && task.jobIteration === undefined;
+  if (!isReplica || !protectsData(store, findLabels(store, task))) return;
+  const user = expandPaths(store, task);
+  const isNew = (path: string): boolean => findDirectory(store, user, path) === undefined;
+  if (listDirectoryMounts(store, user).map(hostPathOf).some(isNew))
+    store.update((tx) => recordDirectories(tx, user, task.nodeId, isNew));
 }
 
 /** A record without tasks makes a replica on remote volumes wait for a lost node, so it ends when the replica has stopped. */
