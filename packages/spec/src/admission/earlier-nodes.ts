@@ -4,7 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isGateway } from "../gateway/gateway-service.ts";
 import { isTaskDirty, isWanted, meetsConstraints } from "../index.ts";
 import { mayBeRunning } from "../liveness.ts";
-import { findReleaseBar } from "../local-data/earlier-nodes.ts";
+import { findReleaseBar, runsEarlierRelease } from "../local-data/earlier-nodes.ts";
 import { tracksSlots } from "../local-data/slot-locator.ts";
 import { adviseOnEarlierRelease } from "../placement/reasons.ts";
 import { isJob } from "../service-mode.ts";
@@ -19,6 +19,7 @@ export function findStrandedReplicas(
   { state }: Proposal,
 ): readonly DataChange[] {
   if (before === undefined || isJob(before.spec) || isGateway(after.annotations)) return [];
+  if (!state.find("node", { by: "all" }).some(runsEarlierRelease)) return [];
   // One change cannot both lift the protection and take the data away.
   const isBarred = findReleaseBar(state, before.spec) ?? findReleaseBar(state, after);
   if (isBarred === undefined) return [];
