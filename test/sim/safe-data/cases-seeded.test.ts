@@ -148,6 +148,11 @@ test.each([
     941069,
     "wait 1; safe; grpc db replicas=0; file yes db /b=/srv/files/sub; ctl yes stack rm shop",
   ],
+  [
+    "a named volume gets an anonymous one's files although a reader has started on it first",
+    950061,
+    "wait 1; safe; flush; file accept db /c=own image=store method=pause; wait 6; deploy accept; wait 12; power-off h1; wait 30; writing file yes db /b=part; wait 6; backup db; wait 1; file yes web remove; wait 6; file accept web /a=part:ro /c=own",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

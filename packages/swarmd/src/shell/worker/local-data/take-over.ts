@@ -10,6 +10,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { DataPlace, Disk } from "./disk.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
+import { hasFiles } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
@@ -67,7 +68,13 @@ async function takeOver(
   // Files without a marker may be those of an interrupted attempt's image. Any others come from an import or a restore.
   const isUnmarked = state === "current" && generation === 0;
   if (isUnmarked) await volumes.markers.setAside(to, directory);
-  if (state === "blank" || isUnmarked)
+  // A reader that was added later can start first, which marks the volume as this slot's but gives it no files.
+  const isOnlyRead =
+    state === "current" &&
+    writer !== "" &&
+    marker.usedBy !== writer &&
+    !(await hasFiles(volumes.disk, directory));
+  if (state === "blank" || isUnmarked || isOnlyRead)
     await copyIfRoom(volumes, await volumes.locate(from, signal), to, signal).catch(
       (error: unknown) => {
         const why = wireTexts.takeoverFailed.format(from, messageOf(error));
