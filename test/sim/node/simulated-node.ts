@@ -67,6 +67,8 @@ export class SimulatedNode implements MemoryHost {
   readonly hostname: string;
   readonly keepsMarkers: boolean;
   readonly clock: Clock;
+  /** How long the engine takes to create the container that guards a volume. */
+  guardMs = 0;
   readonly before: Before = {};
   readonly after: After = {};
   /** Called when a client removes a volume through the engine's API. */
@@ -342,7 +344,7 @@ export class SimulatedNode implements MemoryHost {
       disk: this.#disk,
       engine: this.#engine,
       clock: this.clock,
-      keeper: createKeeper(this.kept, this.guarded),
+      keeper: this.#createKeeper(),
       tasks: () => [...(this.#agent?.tasks.values() ?? [])].map(({ task }) => task),
       beforeChange: () => {
         this.beforeChange();
@@ -356,6 +358,16 @@ export class SimulatedNode implements MemoryHost {
     await orAborted(volumes.guard.stopping(taskId), signal).catch(() => undefined);
     await this.#containers.remove(taskId);
     return undefined;
+  }
+
+  #createKeeper(): VolumeKeeper {
+    const { clock } = this;
+    const keeper = createKeeper(this.kept, this.guarded);
+    const slowly: VolumeKeeper["guard"] = async (...given) => {
+      await new Promise<void>((fire) => clock.setTimer(clock.now() + this.guardMs, fire));
+      await keeper.guard(...given);
+    };
+    return { ...keeper, guard: (...given) => (this.guardMs > 0 ? slowly : keeper.guard)(...given) };
   }
 
   /** An agent waits for a running task again after each change to it. */

@@ -21,7 +21,8 @@ import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-worl
 
 /** The parts of a manager that a world adds to the Control API. */
 export type MoreApis = Partial<Pick<Apis, "repository">> & {
-  readonly nodes?: Pick<ControlApiOptions, "inspectPaths" | "requestReports">;
+  readonly nodes?: Pick<ControlApiOptions, "inspectPaths" | "requestReports"> &
+    Partial<Pick<ControlApiOptions, "awaitProtection">>;
 };
 
 export function isServedForUsers(name: TableRpc, { repository }: MoreApis): boolean {
@@ -42,7 +43,12 @@ export async function callAs(
     view,
     readFresh: async () => succeed(swarm.view),
     scratch: async () => succeed(swarm.scratch()),
-    write: async (change, author) => swarm.write(change, author),
+    // A real write resolves once it is committed.
+    write: async (change, author) => {
+      const outcome = swarm.write(change, author);
+      swarm.settle();
+      return outcome;
+    },
   };
   // No simulated request needs the other parts of a manager.
   const control = new ControlApi({
@@ -50,6 +56,8 @@ export async function callAs(
     inspectPaths: async () => [],
     inspectPorts: async () => [],
     requestReports: async () => [],
+    awaitProtection: async () => undefined,
+    roots: { prepare: async () => undefined },
     ...nodes,
     images: { findSignatures: async () => undefined },
     context: () => swarm.controlContext(),

@@ -3,11 +3,14 @@
 import { expect } from "vitest";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import { awaitProtection } from "../../../packages/swarmd/src/shell/manager/local-data/await-protection.ts";
 import {
   inspectPaths,
   requestReports,
 } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";
+import { present } from "../engine/present.ts";
 import { ReplicaWorld } from "../safe-data/replica-world.ts";
+import { callAs } from "../stacks/user-calls.ts";
 
 export class AnonymousWorld extends ReplicaWorld {
   /** What a client is told about its caller. */
@@ -44,6 +47,24 @@ export class AnonymousWorld extends ReplicaWorld {
       await this.wait(3000);
     }
     return output;
+  }
+
+  /** Sends a request through the manager's own API, and lets time pass only until it is answered. */
+  async request(name: "UpdateCluster" | "UpdateService", request: object): Promise<void> {
+    const link = { ...this.linkToNodes(), clock: present(this.hosts.at(-1), "host").node.clock };
+    const admin = { kind: "user", role: "admin" } as UserPrincipal;
+    const answer = callAs(this.swarm, admin, name, request, {
+      nodes: {
+        ...present(this.apis.nodes, "nodes"),
+        awaitProtection: (it) => awaitProtection(link, it),
+      },
+    });
+    let isAnswered = false;
+    void Promise.allSettled([answer]).then(() => {
+      isAnswered = true;
+    });
+    while (!isAnswered) await this.wait(100);
+    await answer;
   }
 
   async attempt(services: object, data: object = {}, user?: UserPrincipal) {

@@ -67,7 +67,7 @@ const requests = {
   },
   unused: {},
   track: {},
-  report: {},
+  report: { query: { keeps: "list?" } },
   scratch: { query: { bytes: "number" } },
   inert: {},
   witness: { query: { token: "text?" } },

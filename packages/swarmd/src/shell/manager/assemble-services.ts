@@ -32,7 +32,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
   const images = new ImageApi(view, mayHaveEngine ? engineSocketOf(flags) : undefined);
   const blobs = new BlobApi({ ...parts.blobs, view });
-  const { exchanges, inspectPaths, inspectPorts, requestReports } = leaderServices;
+  const { awaitProtection, exchanges, inspectPaths, inspectPorts, requestReports } = leaderServices;
   const control = new ControlApi({
     store,
     roots,
@@ -42,6 +42,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     inspectPaths,
     inspectPorts,
     requestReports,
+    awaitProtection,
     context,
   });
   const apis: Apis = {

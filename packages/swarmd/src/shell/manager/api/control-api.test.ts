@@ -39,6 +39,7 @@ beforeEach(() => {
       asked.push(...unused.map(({ name }) => name));
       return unused.map(({ node }) => node.id);
     },
+    awaitProtection: async () => undefined,
     inspectPorts: async () => [],
     inspectPaths: async (paths) => {
       asked.push(...paths.map(({ path }) => path));

@@ -46,6 +46,11 @@ import { localPrincipal, type Principal } from "../../../core/model/principal.ts
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
+import {
+  type KeepingNode,
+  listKeepingNodes,
+  listUnprotected,
+} from "../local-data/await-protection.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { BlobApi } from "./blob-api.ts";
 import { gzip } from "./gzip.ts";
@@ -59,6 +64,7 @@ export interface ControlApiOptions {
   readonly blobs: Pick<BlobApi, "findMissingImages">;
   /** Returns the IDs of the nodes that have not reported. */
   requestReports(unused: readonly UnusedData[]): Promise<readonly string[]>;
+  awaitProtection(nodes: readonly KeepingNode[]): Promise<Refusal | undefined>;
   inspectPaths(paths: readonly NewPath[]): Promise<readonly PathAnswer[]>;
   inspectPorts(ports: readonly NewPort[]): Promise<readonly HeldPort[]>;
   /** Returns the current context. Called for each request. */
@@ -128,12 +134,16 @@ export class ControlApi {
     need?: Need,
     author = "",
   ): Promise<Outcome<Response>> {
-    const { context, store } = this.#options;
+    const { awaitProtection, context, store } = this.#options;
     const prepared = need === undefined ? {} : await this.#prepare(need, principal);
-    return await store.write(
-      (transaction) => run(request, transaction, { ...context(), ...prepared, nodeId, principal }),
-      author,
-    );
+    let unprotected: readonly string[] = [];
+    const result = await store.write((transaction) => {
+      unprotected = listUnprotected(transaction, need);
+      return run(request, transaction, { ...context(), ...prepared, nodeId, principal });
+    }, author);
+    if (!result.ok || unprotected.length === 0) return result;
+    const nodes = listKeepingNodes(store.view(), unprotected);
+    return nodes.length === 0 ? result : ((await awaitProtection(nodes)) ?? result);
   }
 
   /** Reports which of the changes would be rejected, without applying any. */

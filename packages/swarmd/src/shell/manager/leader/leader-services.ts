@@ -40,6 +40,7 @@ import type { RepositoryServices } from "../backups/job-context.ts";
 import { RepositoryApi } from "../backups/repository-api.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
+import { awaitProtection, type KeepingNode } from "../local-data/await-protection.ts";
 import { CopyService } from "../local-data/copy-service.ts";
 import { inspectPorts } from "../local-data/inspect-ports.ts";
 import type { CallNode } from "../local-data/node-volumes.ts";
@@ -95,6 +96,7 @@ export class LeaderServices implements LeaderService {
   readonly inspectPaths: (paths: readonly NewPath[]) => Promise<readonly PathAnswer[]>;
   readonly inspectPorts: (ports: readonly NewPort[]) => Promise<readonly HeldPort[]>;
   readonly requestReports: (unused: readonly UnusedData[]) => Promise<readonly string[]>;
+  readonly awaitProtection: (nodes: readonly KeepingNode[]) => ReturnType<typeof awaitProtection>;
   readonly #store: StoreClient;
   readonly #ids: IdSource;
   #isRecovered: boolean;
@@ -137,6 +139,7 @@ export class LeaderServices implements LeaderService {
     this.inspectPaths = (paths) => inspectPaths({ clock, callNode: callOverExchange }, paths);
     this.inspectPorts = (ports) => inspectPorts({ clock, callNode: callOverExchange }, ports);
     this.requestReports = (unused) => requestReports({ clock, callNode: callOverExchange }, unused);
+    this.awaitProtection = (nodes) => awaitProtection({ clock, callNode: callOverExchange }, nodes);
     const surveys = createSurveyRunner({ store, clock, callNode: callOverExchange });
     const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains, surveys];
     this.#all = [this.problems, this.leases, ...services, ...this.#createRunners(options)];

@@ -36,6 +36,7 @@ import type { Clock } from "../../base/clock.ts";
 import { fieldOf, parseObject } from "../../base/json-fields.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
@@ -48,6 +49,7 @@ import { replaceFiles } from "./take-over.ts";
 import { VolumeError } from "./volume-error.ts";
 
 const checkMs: Millis = 1000;
+const labelCheckMs: Millis = 100;
 /** With this file, the kept volume counts as used, and the engine does not fill it from the image. */
 const placeholder = "swarmkit-placeholder.txt";
 
@@ -172,6 +174,19 @@ export class AnonymousVolumes {
         if (latest !== undefined) void this.watch(latest);
       });
     }
+  }
+
+  /** The leader's request can overtake the assignments that tell the tasks to keep their volumes. */
+  async examineProtected(taskIds: readonly string[], signal: AbortSignal): Promise<void> {
+    const { clock, signal: stopping, tasks } = this.#options;
+    const list = (): readonly Task[] => tasks().filter(({ id }) => taskIds.includes(id));
+    while (list().some((task) => isWanted(task) && readKeepLabel(task) === undefined)) {
+      await pause(clock, labelCheckMs, signal);
+      signal.throwIfAborted();
+    }
+    await this.#withPledges(async (pledges) => {
+      for (const task of list()) await this.#examine(task, pledges, stopping);
+    });
   }
 
   /** A task can be told to keep its volumes and to stop in one message, without a successor that would examine it. Never rejects. */

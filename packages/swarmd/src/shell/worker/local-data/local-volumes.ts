@@ -41,6 +41,8 @@ export interface VolumeReports {
   changed(): void;
   /** Reports describe a share as it was last seen, which must end once it is known to be gone. */
   foundLocal?(path: string): void;
+  /** Resolves when the next report has the anonymous volumes of these tasks. */
+  examine?(taskIds: readonly string[], signal: AbortSignal): Promise<void>;
 }
 
 /** swarmd names a task's anonymous volumes after its node and the task. */

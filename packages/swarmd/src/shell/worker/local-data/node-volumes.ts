@@ -61,13 +61,14 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
     reports: {
       report: () => reporter.report(),
       changed: () => reporter.changed(),
+      examine: (taskIds, signal) => anonymous.examineProtected(taskIds, signal),
       foundLocal: (path) =>
         directories.include(directories.localPaths[path] === false ? [path] : []),
     },
   });
   const { markers } = volumes;
   const directories = new DirectoryGuard({ ...options, changed: () => reporter.changed() });
-  const anonymous = new AnonymousVolumes(volumes, options);
+  const anonymous: AnonymousVolumes = new AnonymousVolumes(volumes, options);
   const lastMounts = new LastMountsFile(volumes, options.log);
   const unsaved = new UnsavedData(options.tasks);
   const reporter: CopyReporter = new CopyReporter({

@@ -98,8 +98,11 @@ export const handlers: Handlers = {
     return { ...inspection, nestedPaths, idShift: await volumes.idShift() };
   },
 
-  /** Brings the index and the directory records up to date. */
-  report: ({ volumes }) => volumes.reports.report(),
+  /** Brings the index and the directory records up to date, with the volumes of the tasks in `keeps`. */
+  async report({ volumes, query, signal }) {
+    if (query.keeps) await volumes.reports.examine?.(query.keeps, signal);
+    await volumes.reports.report();
+  },
 
   /** Tells whether a replica that must stay with its data could publish the ports. */
   listeners: async ({ volumes, query }) => ({
