@@ -1,5 +1,6 @@
 // A service for which some data is scratch space may leave its node. The data stays, with the services that need it.
 import { expect, test } from "vitest";
+import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 import { runSequence } from "./sequences.ts";
 
 const sources = [
@@ -17,3 +18,29 @@ test.each(sources.flatMap((it) => events.map((event) => [...it, event])))(
     expect(counts).toMatchObject({ accepted: 1 });
   },
 );
+
+/** Service z has had its data on h1, and zs has had the same path as scratch space on h2. Both are stopped. */
+async function startCopied(): Promise<AnonymousWorld> {
+  const world = new AnonymousWorld();
+  world.hosts[0].node.write("/srv/z", { row: "1" });
+  world.hosts[1].node.write("/srv/z", {});
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create -d --name z --volume /srv/z:/a box",
+    "service create -d --name zs --constraint node.hostname==h2 --volume /srv/z:/a --mount-role /a=scratch --accept-risk share:zs:/a box",
+    "service scale -d z=0 zs=0",
+  );
+  await world.wait(15_000);
+  world.hosts[1].node.write("/srv/z", { row: "1" });
+  return world;
+}
+
+test("a choice takes a replica to a node on which the path has been scratch space", async () => {
+  const world = await startCopied();
+  await world.ctl("volume choose /srv/z --node h2", "service scale -d z=1");
+  await world.wait(15_000);
+  expect(world.hosts.filter((it) => it.listRunning().length > 0).map((it) => it.name)).toEqual([
+    "h2",
+  ]);
+  expect(await world.ctl("volume ls --old")).toContain("/srv/z  h1");
+});

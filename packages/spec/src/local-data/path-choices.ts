@@ -30,7 +30,7 @@ import {
   type Obstacle,
   type PathUser,
 } from "./path-users.ts";
-import { protectsPlace } from "./protection.ts";
+import { protectsPlace, roleOf } from "./protection.ts";
 import { listSeparateWriters } from "./separate-writers.ts";
 import { keyOfSlot } from "./slot-locator.ts";
 
@@ -86,16 +86,25 @@ export function choosePath(state: SwarmState, path: string, node: Node): PathCho
     judgePaths(state, task).some(
       (it) => it.path === path && it.nodeIds?.length === 1 && it.nodeIds.every(isWritersNode),
     );
+  const records = listOfPath(state, path).filter(([, it]) => !isScratch(state, it));
   const isSeparate =
-    listDirectories(state, path).some((it) => needsChoice(state, it, node)) ||
-    !open.every(followsWriter);
+    records.some(([, it]) => needsChoice(state, it, node)) || !open.every(followsWriter);
   const leftHostnames = isSeparate ? [] : hosts;
   const keepsShare = (it: DirectoryRecord): boolean =>
     isOnShare(it) && !leftHostnames.includes(it.hostname);
-  const directories = listOfPath(state, path)
+  const directories = records
     .filter(([, it]) => keepsShare(it) || findNodeOf(state, it)?.id === node.id || isGivenUp(it))
     .map(([key, it]) => [key, { ...it, ...unknownDirectory }] as const);
   return { directories: new Map(directories), surveys: new Map(surveys), leftHostnames };
+}
+
+/** Any directory will do for scratch space, so a choice is never meant for it. */
+function isScratch(state: SwarmState, { path, service: name }: DirectoryRecord): boolean {
+  return state.find("service", { by: "name", name }).some(({ spec }) => {
+    const mounts = spec.task.container?.mounts ?? [];
+    const own = mounts.filter((it) => hostPathOf(it) === path || isTemplated(hostPathOf(it)));
+    return own.length > 0 && own.every((it) => roleOf(spec, it) === "scratch");
+  });
 }
 
 /** Neither a former user of the path nor a reader that runs has to accept the node's directory, and a share is no separate copy. */
