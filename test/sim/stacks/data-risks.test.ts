@@ -160,7 +160,12 @@ test.each([
   [[create(data), update("--volume data:/data:ro")]],
   [[create(data), create("--volume data:/data:ro", "reader")]],
   [[create(data), "service rm db", create(data, "pg")]],
-  [[create(data), `${create(`${data} --mode replicated-job --replicas 2`, "job")} migrate`]],
+  [
+    [
+      create(data),
+      `${create(`${data} --mode replicated-job --replicas 2 --max-concurrent 1`, "job")} migrate`,
+    ],
+  ],
   [
     [
       create("--volume data-{{.Task.Slot}}:/data"),

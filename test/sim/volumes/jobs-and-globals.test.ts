@@ -42,7 +42,8 @@ test("a job waits for the node that has its volume", async () => {
 });
 
 test.each([job, cron])("the tasks of %j share one copy of a new volume", async (mode) => {
-  const { starts } = await start(named({ ...mode, replicas: 3 }));
+  const labels = { ...("labels" in mode && mode.labels), "swarmkit.ts.mounts": "/a=shared" };
+  const { starts } = await start(named({ ...mode, labels, replicas: 3 }));
   expect(starts).toEqual(["h1", "h1", "h1"]);
 });
 
@@ -214,4 +215,31 @@ test.each([
   const line = `service create -d --name tick --cron @daily --cron-overlap allow ${flags} box`;
   const result = await world.run({ line });
   expect(result.exitCode, result.stderr).toBe(exitCode);
+});
+
+test("more tasks in a run are further writers, which need consent once", async () => {
+  const { world } = await start(named(cron));
+  const line = "service update -d shop_db --cron-tasks 3";
+  const { exitCode, stderr } = await world.run({ line });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("share:shop_db:/a")]);
+  await world.ctl(`${line} --accept-risk share:shop_db:/a`, `${line} --env-add A=1`);
+});
+
+test.each([
+  ["--cron @daily --cron-tasks 3 --volume other:/a", 1],
+  ["--cron @daily --cron-tasks 3 --volume other-{{.Task.Slot}}:/a", 0],
+  ["--cron @daily --cron-tasks 3 --volume other:/a --mount-role /a=shared", 0],
+  ["--cron @daily --cron-tasks 3 --volume other:/a --mount-role /a=scratch", 0],
+  ["--cron @daily --cron-tasks 3 --volume other:/a --protect-data=false", 0],
+  ["--mode replicated-job --replicas 3 --volume /srv/other:/a", 1],
+  ["--mode replicated-job --replicas 3 --max-concurrent 2 --volume other:/a", 1],
+  ["--mode replicated-job --replicas 3 --max-concurrent 1 --volume other:/a", 0],
+  ["--mode replicated-job --replicas 1 --max-concurrent 3 --volume other:/a", 0],
+  ["--mode replicated-job --replicas 3 --mount type=volume,target=/a", 0],
+])("a new job with %s exits with %i", async (flags, exitCode) => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  const result = await world.run({ line: `service create -d --name tick ${flags} box` });
+  expect(result.exitCode, result.stderr).toBe(exitCode);
+  expect(result.stderr.includes("share:tick:/a")).toBe(exitCode === 1);
 });

@@ -16,9 +16,9 @@ import { protectsData, roleOf } from "../local-data/protection.ts";
 import { slotTemplate } from "../local-data/volume-mounts.ts";
 import { runSameProgram, runSameServer } from "../local-data/writers.ts";
 import { listWriters, type Writer } from "../pods/writers.ts";
-import { isCronJob } from "../policies/cron-policies.ts";
+import { cronTasksPolicy, isCronJob } from "../policies/cron-policies.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
-import { isPolicySet } from "../policies/policy.ts";
+import { isPolicySet, readPolicy } from "../policies/policy.ts";
 import { canaryPolicy } from "../policies/release-policies.ts";
 import { findInForce } from "../releases/in-force.ts";
 import { ownerIdOf } from "../releases/runs.ts";
@@ -135,6 +135,16 @@ function isUnanswered(mount: Mount, { pathAnswers = [] }: Proposal["facts"]): bo
   return pathAnswers.some((it) => it.path === hostPathOf(mount) && it.files === "unknown");
 }
 
+/** Returns how many tasks of one run can be active together. A run's owner stands for it. */
+function countConcurrent(spec: ServiceSpec): number {
+  if (ownerIdOf(spec) !== undefined) return 0;
+  const { maxConcurrent = 0, totalCompletions = 0 } = spec.replicatedJob ?? {};
+  const count = isCronJob(spec)
+    ? readPolicy(cronTasksPolicy, spec)
+    : Math.min(maxConcurrent, totalCompletions);
+  return count === "global" ? 0 : count;
+}
+
 /** Returns how many of the service's replicas can write to one copy. */
 function countWriters(
   spec: ServiceSpec,
@@ -148,7 +158,8 @@ function countWriters(
   // Nodes can join or get a label without a change of the service.
   const mayGrow = isProtected && !spec.task.placement?.constraints.some((it) => oneNode.test(it));
   if (spec.global) return proposal.eligibleNodes(spec).size + (mayGrow ? 2 : 0);
-  const replicas = isRun(spec) ? 0 : countReplicas(spec);
+  if (isRun(spec) && !isProtected) return 0;
+  const replicas = isRun(spec) ? countConcurrent(spec) : countReplicas(spec);
   if (slotTemplate.test(name)) return Math.min(1, replicas);
   return isLocal ? Math.min(replicas, replicasPerNodeMax(spec)) : replicas;
 }
@@ -170,14 +181,17 @@ function findAddedReplicas(
   ];
   if (count <= Math.max(1, countBefore)) return [];
   const own = `${hostPathOf(mount) ? "a volume such as data" : mount.source}-{{.Task.Slot}}`;
+  const [several, one] = isRun(after)
+    ? ["concurrent tasks", "task at a time"]
+    : ["replicas", "replica"];
   const isNew = old === undefined && !(isProtected && exportOf(mount));
   return [
     {
       kind: "share",
       code: "second-writer",
       place: targetOf(mount),
-      reason: `${after.global ? "each node's task" : `${count} replicas`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
-      remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one replica${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `${hostPathOf(mount) ? "; if they only read it, mount it read-only" : ""}; ${adviseSharing(mount)}`}`,
+      reason: `${after.global ? "each node's task" : `${count} ${several}`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
+      remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one ${one}${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `${hostPathOf(mount) ? "; if they only read it, mount it read-only" : ""}; ${adviseSharing(mount)}`}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),
       // Under Docker's defaults, a service that starts with several replicas usually means each node to have its own data.
