@@ -51,3 +51,14 @@ test("a move hands an anonymous volume's files to a named volume that has yet to
   expect(counts).toMatchObject({ accepted: 0 });
   expect(world.listRunningMounts()).toMatchObject([{ host: "h2", source: "shop_own" }]);
 });
+
+test("a drain does not say that such a volume stays behind", async () => {
+  const steps =
+    "safe; file accept db /a=anonymous; wait 4; power-off h1; wait 30; file no db /a=own";
+  const scenario = new Scenario(1);
+  for (const step of steps.split("; ")) await scenario.do(step);
+  const line = "node drain h1 --move-volumes";
+  const { exitCode, stderr, stdout } = await scenario.world.run({ line });
+  expect(exitCode, stderr).toBe(0);
+  expect(stdout + stderr).not.toContain("takes it along");
+});

@@ -21,7 +21,7 @@ import { keyOfSlot, tracksSlots } from "../local-data/slot-locator.ts";
 import { readUnfitWait, repairObstacle } from "../local-data/task-moves.ts";
 import { expandSource } from "../local-data/templated-sources.ts";
 import { statusOf } from "../local-data/volume-index.ts";
-import { sharersOf } from "../local-data/volume-locator.ts";
+import { locateOrigin, sharersOf } from "../local-data/volume-locator.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
@@ -204,7 +204,11 @@ function findUnmovedVolumes(
       .filter(({ spec }) => isCronJob(spec) || isJob(spec) || spec.replicated?.replicas === 1)
       .map((service) => slotOfService(service, 1)),
   ];
-  const moved = new Set(users.flatMap(listVolumeMounts).map(({ name }) => name));
+  // A named volume also takes along the anonymous one whose files it has yet to get.
+  const mounts = users.flatMap((user) =>
+    listVolumeMounts(user).flatMap((it) => [it, locateOrigin(state, user, it.source)?.mount ?? it]),
+  );
+  const moved = new Set(mounts.map(({ name }) => name));
   const names = listNeededVolumes(node, state)
     .filter((copy) => !moved.has(copy.name) && !reported.includes(copy.writer))
     .map(({ name }) => name);
