@@ -248,3 +248,17 @@ test("a former reader that comes to write at its stack's home waits for a choice
   await world.wait(15_000);
   expect(hostOf("shop_db")?.name).toBe("h1");
 });
+
+test.each([
+  ["path", "files h3 /srv/files", "type=bind,source=/srv/files"],
+  ["volume", "flags accept solo /a=spare host=h3", "type=volume,source=shop_spare"],
+])("a volume's reader does not gain another node's %s unasked", async (_, step, mount) => {
+  const { hostOf, run } = await start(
+    `safe; file accept db /a=own host=h1; wait 4; write; file accept web /a=own:ro; ${step}; wait 4; write; wait 4`,
+  );
+  const { exitCode, stderr } = await run(
+    `service update -d shop_web --mount-add ${mount},target=/b,readonly`,
+  );
+  expect(stderr).toContain("shop_web.1 would stay stopped: its data keeps it on h1");
+  expect([exitCode, hostOf("shop_web")?.name]).toEqual([1, "h1"]);
+});

@@ -121,8 +121,10 @@ function listGainedPaths(change: ProposedService, proposal: Proposal): readonly 
   const { after, before } = change;
   const { state } = proposal;
   if (!protectsPlace(state, after) || !mountsOf(after).map(hostPathOf).some(isDataPath)) return [];
+  const hasData = (it: Service): boolean =>
+    listLastingMounts(state, it.spec).length > 0 || listRead(proposal, it).length > 0;
   return (before ? [before] : [...listPredecessors(change, proposal), ...listLike(after, proposal)])
-    .filter(({ spec }) => listLastingMounts(state, spec).length > 0 || findHomeOf(state, after))
+    .filter((it) => hasData(it) || findHomeOf(state, after))
     .flatMap(({ spec }) => listNewMounts(state, spec, after).map(hostPathOf))
     .filter(isDataPath);
 }
@@ -231,7 +233,8 @@ export function findDistantData(
 ): readonly DataChange[] {
   const { after, name } = change;
   const added = listNewMounts(proposal.state, service.spec, after);
-  const tied = listTies(owned, after, proposal);
+  if (added.length === 0) return [];
+  const tied = listTies([...owned, ...listRead(proposal, service)], after, proposal);
   return added.flatMap((mount) => {
     const path = hostPathOf(mount);
     const risk = {
