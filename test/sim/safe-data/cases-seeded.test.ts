@@ -153,6 +153,16 @@ test.each([
     950061,
     "wait 1; safe; flush; file accept db /c=own image=store method=pause; wait 6; deploy accept; wait 12; power-off h1; wait 30; writing file yes db /b=part; wait 6; backup db; wait 1; file yes web remove; wait 6; file accept web /a=part:ro /c=own",
   ],
+  [
+    "a directory that returns after an exchange becomes an old copy for a removed replica too",
+    951491,
+    "wait 1; safe; file accept web /a=/srv/files/sub /b=spare; flags yes web replicas=2; file script web /c=own; exchange /srv/files/sub; return; file yes web /a=none",
+  ],
+  [
+    "a global service's reader may fail over in the change that unmounts the volume from its writer",
+    951529,
+    "wait 1; safe; file accept db /a=/srv/files /c=/mnt/share/files mode=global; file accept web /a=/srv/files /c=own:ro method=dump; docker web host=h3; file accept db version=2; backup web; flags yes web /a=/mnt/share/files:ro; writing flags no db /b=own; wait 6; file yes db rollback",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

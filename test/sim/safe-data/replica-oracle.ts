@@ -43,6 +43,8 @@ export interface Container {
 /** What a replica has last seen at one of its paths. */
 export interface Sight extends Omit<Container, "mounts">, Readonly<Mounted> {
   readonly writes: readonly string[];
+  /** Where global tasks were writing to the source at the time. */
+  readonly globalHosts: readonly string[];
 }
 
 /** Something that is a violation unless the user has consented. */
@@ -321,7 +323,10 @@ export class ReplicaOracle {
     const { mounts, ...owner } = container;
     for (const mount of mounts) {
       const writes = this.#disks.read(owner.host, mount.location);
-      const sight = { ...owner, ...mount, writes };
+      const globalHosts = this.sights
+        .filter((it) => it.isGlobal && it.isWritable && it.source === mount.source)
+        .map(({ host }) => host);
+      const sight = { ...owner, ...mount, writes, globalHosts };
       const before = this.#sights.get(keyOf(sight));
       // The user may replace files that no replica writes to, as with a site's build, and any host's will do. A constraint chooses a reader's.
       const isInput =
@@ -349,11 +354,8 @@ export class ReplicaOracle {
   #follows(before: Sight, after: Sight): boolean {
     if (before.host === after.host || before.isWritable) return false;
     // Each node has separate data in a global writer's volume, so its reader may fail over.
-    const isBeside = (host: string) =>
-      this.sights.some(
-        (it) => it.isGlobal && it.isWritable && it.host === host && it.source === before.source,
-      );
-    if (!before.source.startsWith("/") && isBeside(before.host) && isBeside(after.host))
+    const hosts = [...before.globalHosts, ...after.globalHosts];
+    if (!before.source.startsWith("/") && [before, after].every((it) => hosts.includes(it.host)))
       return true;
     // Any of the copies that a service's replicas have had apart will do for a reader whose host has left.
     if (this.#separate.has(before.source) && this.#rejoined.has(before.host)) return true;

@@ -31,6 +31,8 @@ export class Scenario {
   readonly #data: DataCommands;
   /** The directories that have been exchanged. */
   readonly #exchanged: { readonly host: string; readonly path: string }[] = [];
+  /** A replica that has not run since the exchange has never had the other directory. */
+  #sightsAtExchange: readonly Sight[] = [];
   #returnCount = 0;
 
   constructor(seed: number) {
@@ -308,6 +310,7 @@ export class Scenario {
     for (const { node } of this.world.hosts) node.report().catch(() => undefined);
     await this.world.wait(1000);
     if (this.#exchanged.length > 0) return;
+    this.#sightsAtExchange = this.world.replicas.sights;
     for (const { name: host, node } of this.world.hosts) {
       if (this.world.disks.read(host, path).length === 0) continue;
       this.#rename(host, path, `${path}.away`);
@@ -330,6 +333,7 @@ export class Scenario {
     const running = this.world.hosts.find(({ name }) => name === host)?.listRunning() ?? [];
     const users = running.filter((it) => it.spec.container?.mounts.some((m) => m.source === path));
     return this.world.replicas.sights
+      .filter((it) => !this.#sightsAtExchange.includes(it))
       .filter((it) => it.isWritable && it.host === host && it.location === path)
       .some(({ serviceId }) => users.some((it) => it.serviceId === serviceId));
   }
