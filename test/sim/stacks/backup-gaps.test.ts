@@ -98,6 +98,7 @@ test.each([
   const disk = new Share();
   hosts.host.mount("/mnt/x", disk);
   hosts.fill(["/mnt/x"], "saved".repeat(100));
+  await hosts.ctl("service update shop_app --protect-data");
   await hosts.deploy(["/mnt/x:/x"], live);
   await hosts.backUp();
   hosts.fill(["/mnt/x"], "later");

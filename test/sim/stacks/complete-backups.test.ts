@@ -129,6 +129,7 @@ test("an excluded mount inside a saved directory fails the backup, unless it is 
 test("a single file beside a dump is saved, shown to the loader, and restored", async () => {
   const hosts = await start([], {}, ["shop_a"]);
   hosts.host.write("/srv/my.cnf", { "": "saved" });
+  await hosts.ctl("service update shop_app --protect-data");
   await hosts.deploy(["a:/var/lib/mysql", "/srv/my.cnf:/etc/my.cnf"], { ...mysql, ...safe });
   await hosts.backUp();
   hosts.host.write("/srv/my.cnf", { "": "later" });

@@ -2,6 +2,7 @@
 // compares the swarm under faults with one in which only the image has changed.
 import { describe, expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import { withIntent } from "../../../packages/spec/src/admission/index.ts";
 import { servicePolicies } from "../../../packages/spec/src/policies/index.ts";
 import { findHoldReason, hasCanaries } from "../../../packages/spec/src/releases/index.ts";
 import { admitted } from "../../../packages/swarmd/src/core/control/admission.ts";
@@ -101,7 +102,9 @@ class HeldSwarm extends Swarm {
     const { id: serviceId, meta, spec: old } = this.web;
     const next = withLabels(withContainer(old, { image: "web:2" }), holds[hold]);
     const spec = getCodec("ServiceSpec").create(change(next));
-    const request = { serviceId, serviceVersion: meta.version, spec, rollback: "NONE" };
+    const update = { serviceId, serviceVersion: meta.version, spec, rollback: "NONE" };
+    // Turning protection on together with a new image is a risk.
+    const request = withIntent(update, { acceptedRisks: ["drop:web:/"] });
     const outcome = this.swarm.write((tx) =>
       admitted("UpdateService", updateService)(request, tx, this.swarm.controlContext()),
     );

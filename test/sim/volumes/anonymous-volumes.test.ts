@@ -229,6 +229,7 @@ test("an adopted volume's files go to the first of several replicas", async () =
     "{{.Task.Slot}}",
   );
   const deploy = { labels: { "swarmkit.ts.protect-data": "true" } };
+  await world.ctl("service update shop_db --protect-data");
   await world.deploy({ db: { image: "box", scale: 3, volumes: ["data:/a"], deploy } }, perSlot);
   expect(world.read()).toEqual([files, {}, {}]);
 });

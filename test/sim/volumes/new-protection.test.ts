@@ -62,3 +62,24 @@ test("protection does not pass for complete while a node has not reported", asyn
   const { host, world } = await startOnSlowNode(60_000);
   await expect(switches["the swarm"](world)).rejects.toThrow(`${host} have not been reported`);
 });
+
+test("one update cannot both protect a replica and replace it", async () => {
+  const { files, world } = await startOnSlowNode(5000);
+  const line = "service update --protect-data --force db";
+  const { exitCode, stderr } = await world.run({ line });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("--accept-risk drop:db:/")]);
+  await switches["the service"](world);
+  await world.ctl(line, "service rm load");
+  expect(world.read()).toEqual(files);
+});
+
+test("a deployment that adds the label and changes the image needs consent", async () => {
+  const world = new AnonymousWorld();
+  await world.deploy({ db: { image: "store-a" } });
+  const files = world.write("row");
+  const db = { image: "both", deploy: { labels: { [protectDataPolicy.label]: "true" } } };
+  expect((await world.attempt({ db })).stderr).toContain("--accept-risk drop:shop_db:/");
+  await world.deploy({ db: { ...db, image: "store-a" } });
+  await world.deploy({ db });
+  expect(world.read()).toEqual(files);
+});

@@ -12,6 +12,7 @@ import { findAddedWriters, findUnreleased } from "./added-writers.ts";
 import { findBlockedReplicas, findMissingFiles } from "./distant-data.ts";
 import { findStrandedReplicas } from "./earlier-nodes.ts";
 import { findHiddenFiles } from "./hidden-files.ts";
+import { findUnreportedVolumes } from "./lost-anonymous.ts";
 import { findLostData } from "./lost-data.ts";
 import { findOverlappingRuns } from "./overlapping-runs.ts";
 import { findPartedServices } from "./parted-services.ts";
@@ -34,8 +35,9 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     const specs = [change.after, change.before?.spec, running?.before?.spec, ...former];
     const mayReturn = mayBeRenamed && change.before === undefined;
     const stranded = findStrandedReplicas(running ?? change, proposal);
+    const unreported = findUnreportedVolumes(change, proposal);
     const hasMounts = specs.some((spec) => spec?.task.container?.mounts.length);
-    if (!mayReturn && !hasMounts && stranded.length === 0) return [];
+    if (!mayReturn && !hasMounts && stranded.length + unreported.length === 0) return [];
     const isProtected = specs.some((spec) => spec && protectsData(proposal.state, spec));
     if (proposal.facts.skipsWarnings && !isProtected) return [];
     // A staged version's hook may have written data too.
@@ -43,6 +45,7 @@ const compare = cacheByIdentity((proposal: Proposal) =>
     if (isProtected)
       lost.push(
         ...stranded,
+        ...unreported,
         ...findUnproven(change, proposal),
         ...findHiddenFiles(change, proposal),
         ...findBlockedReplicas(running ?? change, proposal),

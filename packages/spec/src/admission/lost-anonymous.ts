@@ -2,10 +2,12 @@
 // successor cannot get the files.
 
 import type { Mount, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isTaskDirty } from "../index.ts";
 import { mayBeRunning } from "../liveness.ts";
 import {
   awaitsFiles,
   findTakeoverObstacle,
+  keepsAnonymousVolumes,
   listSlotCopies,
 } from "../local-data/anonymous-volumes.ts";
 import { isAdoptedMount } from "../local-data/compose-projects.ts";
@@ -65,6 +67,34 @@ export function findDiscardedVolumes(
       destroys: isWanted,
     };
   });
+}
+
+/** The leader learns of an image's VOLUME only once the service is protected, and until then places a replacement anywhere. */
+export function findUnreportedVolumes(
+  change: ProposedService,
+  { state }: Proposal,
+): readonly DataChange[] {
+  const { after, before, isReplaced, name } = change;
+  if (!before || !after.replicated?.replicas) return [];
+  if (protectsData(state, before.spec) || !keepsAnonymousVolumes(state, after)) return [];
+  const next = { ...before, spec: after, specVersion: undefined };
+  const isStopped = (task: Task): boolean => {
+    const node = state.get("node", task.nodeId);
+    // The label alone must stay possible while an update is incomplete.
+    const isCaused = replacesTasks(change) || !isTaskDirty(before, task, node);
+    return isReplaced || (isCaused && isTaskDirty(next, task, node));
+  };
+  const tasks = state.find("task", { by: "service", serviceId: before.id });
+  if (!tasks.filter(mayBeRunning).some(isStopped)) return [];
+  return [
+    {
+      kind: "drop",
+      code: "dropped-volume",
+      place: "/",
+      reason: `this change replaces the tasks of ${name} before their data is protected, so a replica may start without the files in its image's volumes`,
+      remedy: `turn protection on in a separate change: first ${adviseProtection(after)}`,
+    },
+  ];
 }
 
 /** A job has no replica that could keep an anonymous volume. */
