@@ -78,7 +78,7 @@ test("a deployment that adds the label and changes the image needs consent", asy
   await world.deploy({ db: { image: "store-a" } });
   const files = world.write("row");
   const db = { image: "both", deploy: { labels: { [protectDataPolicy.label]: "true" } } };
-  expect((await world.attempt({ db })).stderr).toContain("--accept-risk drop:shop_db:/");
+  expect((await world.attempt({ db })).stderr).toContain("turn protection on in a separate change");
   await world.deploy({ db: { ...db, image: "store-a" } });
   await world.deploy({ db });
   expect(world.read()).toEqual(files);
