@@ -64,7 +64,7 @@ export class SlotRecorder implements Component {
         const service = store.get("service", event.object.serviceId);
         if (service === undefined) {
           recordLeftover(store, event.object);
-          recordFirstDirectories(store, event.object);
+          if (event.old.status.state !== "RUNNING") recordFirstDirectories(store, event.object);
         } else if (hasStarted(event.object)) recordTask(store, service, event.object);
         if (hasStarted(event.object) && !hasStarted(event.old))
           forgetScratchDirectories(store, expandPaths(store, event.object));
@@ -180,9 +180,13 @@ function recordFirstDirectories(store: Batch, task: Task): void {
   const isReplica = task.slot > 0 && task.jobIteration === undefined;
   if (!isReplica || !protectsData(store, findLabels(store, task))) return;
   const user = expandPaths(store, task);
-  const isNew = (path: string): boolean => findDirectory(store, user, path) === undefined;
-  if (listDirectoryMounts(store, user).map(hostPathOf).some(isNew))
-    store.update((tx) => recordDirectories(tx, user, task.nodeId, isNew));
+  // The records of scratch space end with their service.
+  const paths = listDirectoryMounts(store, user)
+    .filter((it) => roleOf(findLabels(store, task), it) !== "scratch")
+    .map(hostPathOf)
+    .filter((path) => findDirectory(store, user, path) === undefined);
+  if (paths.length > 0)
+    store.update((tx) => recordDirectories(tx, user, task.nodeId, (it) => paths.includes(it)));
 }
 
 /** A record without tasks makes a replica on remote volumes wait for a lost node, so it ends when the replica has stopped. */
