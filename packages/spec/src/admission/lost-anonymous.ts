@@ -3,6 +3,7 @@
 
 import type { Mount, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTaskDirty } from "../index.ts";
+import { readLabel } from "../labels.ts";
 import { mayBeRunning } from "../liveness.ts";
 import {
   awaitsFiles,
@@ -76,6 +77,10 @@ export function findUnreportedVolumes(
 ): readonly DataChange[] {
   const { after, before, isReplaced, name } = change;
   if (!before || !after.replicated?.replicas) return [];
+  // swarmctl runs this rule too, where reading the swarm's defaults takes a request.
+  const readOwn = ({ annotations }: ServiceSpec): string | undefined =>
+    readLabel(annotations.labels, protectDataPolicy.label);
+  if (readOwn(before.spec) === readOwn(after)) return [];
   if (protectsData(state, before.spec) || !keepsAnonymousVolumes(state, after)) return [];
   const next = { ...before, spec: after, specVersion: undefined };
   const isStopped = (task: Task): boolean => {
