@@ -93,7 +93,7 @@ export const taskMarkers = {
   directoryClaims: "swarmkit.ts.directory-claims",
   /** Only in assignments to a task with protected data: the claims that no other directory meets, even if it has files. */
   strictDirectoryClaims: "swarmkit.ts.strict-directory-claims",
-  /** Only in assignments to a task with protected data: by host path, the mount point of a directory that has had no files, as JSON. */
+  /** Only in assignments to a task with protected data: by host path, the mount point of a directory that has had no files, or its `//SERVER/PATH`, as JSON. */
   mountClaims: "swarmkit.ts.mount-claims",
   /** The task was shut down while its node was down, so the node has not been told yet. */
   lost: "swarmkit.ts.lost",

@@ -212,3 +212,28 @@ test("a new constraint does not take a service that has never run to a node with
   await submit(world, { web: writer({ ...on("h1"), replicas: 0 }) });
   expect(await submit(world, { web: writer(on("h3")) })).toContain("is a share, but not on h3");
 });
+
+test.each([
+  ["an empty share", "/mnt/share", undefined, false],
+  ["another export with files", "/mnt/share/up", { other: "1" }, false],
+  ["the same path at another address", "/mnt/share", { photo: "1" }, true],
+])(
+  "a drain takes a replica to %s only if that can be its share",
+  async (_, point, files, isAccepted) => {
+    const world = await start();
+    const [, { node }] = world.hosts;
+    node.unmount("/mnt/share");
+    node.mount(point, new Share());
+    node.write(path, files ?? {});
+    await world.ctl("node pause h2");
+    await submit(world, { db: writer({ labels }) });
+    expect(hostsOf(world)).toEqual(["h1"]);
+    await world.ctl("node activate h2");
+    await world.ctl("node update --availability drain h1");
+    await world.wait(60_000);
+    expect(hostsOf(world)).toEqual(isAccepted ? ["h2"] : []);
+    await world.ctl("node activate h1");
+    await world.wait(60_000);
+    expect(world.read()).toEqual([{ photo: "1" }]);
+  },
+);

@@ -316,7 +316,7 @@ function describeMove(
 }
 
 /** A slot that is new to a path joins its stack's other users: those on its node, or else those of its home. Any directory will do for scratch space. */
-function findExpected(
+export function findExpected(
   view: ReadView,
   task: DirectoryUser,
   path: string,

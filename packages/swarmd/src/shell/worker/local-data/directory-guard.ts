@@ -21,7 +21,7 @@ import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
-import { findMountPoint, identifyDirectory, locateExport } from "./host-paths.ts";
+import { findMountPoint, identifyDirectory, isOtherExport, locateExport } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
 import { MountedDirectories, type Sighting } from "./mounted-directories.ts";
 
@@ -81,7 +81,10 @@ export class DirectoryGuard {
     }
     for (const [path, expected] of Object.entries(readClaims(task, taskMarkers.mountClaims))) {
       const found = await this.#check(path, this.localPaths[path] ? localIdentityPrefix : "");
-      if (isBelowMount(found?.mountPoint, expected))
+      const isElsewhere = expected.startsWith("//")
+        ? isOtherExport(this.#exports[path], expected, found?.isEmpty)
+        : isBelowMount(found?.mountPoint, expected);
+      if (isElsewhere)
         throw new ExecutorError(
           "rejected",
           `bind source path is not on its disk or share: ${path}`,
