@@ -1,5 +1,6 @@
 // A service for which some data is scratch space may leave its node. The data stays, with the services that need it.
 import { expect, test } from "vitest";
+import { listDirectories } from "../../../packages/spec/src/local-data/directory-locator.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 import { runSequence } from "./sequences.ts";
 
@@ -43,4 +44,16 @@ test("a choice takes a replica to a node on which the path has been scratch spac
     "h2",
   ]);
   expect(await world.ctl("volume ls --old")).toContain("/srv/z  h1");
+});
+
+test("a stopped task from before the mark leaves no record of a removed service's scratch space", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(
+    "cluster update --defaults safe",
+    "service create --name zs --volume /srv/z:/a box",
+    "service update zs --force",
+    "service update zs --mount-role /a=scratch --accept-risk drop:zs:/a",
+    "service rm zs",
+  );
+  expect(listDirectories(world.view)).toEqual([]);
 });

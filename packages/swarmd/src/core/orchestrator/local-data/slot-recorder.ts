@@ -2,7 +2,7 @@
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
 
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isCurrent, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { compareTaskStates, isCurrent, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   bindingsOf,
   findDirectory,
@@ -64,7 +64,8 @@ export class SlotRecorder implements Component {
         const service = store.get("service", event.object.serviceId);
         if (service === undefined) {
           recordLeftover(store, event.object);
-          if (event.old.status.state !== "RUNNING") recordFirstDirectories(store, event.object);
+          if (compareTaskStates(event.old.status.state, "RUNNING") < 0)
+            recordFirstDirectories(store, event.object);
         } else if (hasStarted(event.object)) recordTask(store, service, event.object);
         if (hasStarted(event.object) && !hasStarted(event.old))
           forgetScratchDirectories(store, expandPaths(store, event.object));
