@@ -204,3 +204,13 @@ test("a left copy that has been emptied is not reported as diverged", async () =
   await world.wait(120_000);
   expect(await status()).not.toContain("has diverged");
 });
+
+test("a split that is accepted in a rollback holds no task", async () => {
+  const { running } = await start(
+    "service create -d --name web --mode global --volume own:/c:ro box",
+    "service update -d web --mount-rm /c",
+    importOn("h2"),
+    "service rollback -d web --accept-risk split:web:/c",
+  );
+  expect(running()).toEqual(hosts);
+});

@@ -17,7 +17,8 @@ export function recordAcceptedSplits(
   const { name } = spec.annotations;
   const accepted = readIntent(request)?.acceptedRisks ?? [];
   const [service] = tx.find("service", { by: "name", name });
-  for (const mount of spec.task.container?.mounts ?? []) {
+  // A rollback's request does not have the spec that it restores.
+  for (const mount of service?.spec.task.container?.mounts ?? []) {
     if (!service || !accepted.includes(nameRisk("split", name, targetOf(mount)))) continue;
     const [copy] = listImports(tx, mount.source);
     if (copy === undefined || copy.splitFor?.includes(service.id)) continue;
