@@ -2,6 +2,7 @@
 // starts on an empty volume beside the import, and none picks among different imports. A node's own data raises no question.
 import { expect, test } from "vitest";
 import { toArchive } from "../node/memory-programs.ts";
+import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 import { Scenario } from "./scenario.ts";
 
 const hosts = ["h1", "h2", "h3"];
@@ -213,4 +214,17 @@ test("a split that is accepted in a rollback holds no task", async () => {
     "service rollback -d web --accept-risk split:web:/c",
   );
   expect(running()).toEqual(hosts);
+});
+
+test("without protection, a job reads its node's files when they have been imported again", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl(
+    importOn("h3"),
+    "service create --name web --mode replicated-job --volume own:/c:ro box",
+    importOn("h2"),
+    `${importOn("h3")} --replace`,
+    "service update --force web",
+  );
+  const tasks = world.view.find("task", { by: "all" });
+  expect(tasks.map(({ nodeId }) => world.hostOf(nodeId)?.name)).toEqual(["h3"]);
 });

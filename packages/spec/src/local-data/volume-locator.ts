@@ -212,7 +212,7 @@ function findCandidates(
   const lastNodeId = mount.isWritable ? undefined : (last?.nodeId ?? findReaderNodeId(request));
   const preferences: readonly ((current: CurrentCopy) => boolean)[] = [
     (current) => nodesOf(state, current).some(({ id }) => hasWriter(state, id, mount.name)),
-    ({ record }) => record.nodeId === lastNodeId && !isFreshImport(record),
+    ({ record }) => record.nodeId === lastNodeId && !(areImports && isFreshImport(record)),
     ({ record }) => record.serviceId === owner.id,
     ({ record }) => state.get("service", record.serviceId) !== undefined,
     (current) => nodesOf(state, current).some((node) => meetsConstraints(user.spec, node)),
