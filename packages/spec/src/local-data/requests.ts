@@ -41,7 +41,7 @@ import { chooseRival } from "./rival-directories.ts";
 import { findSilentWriters, isOfReplica, mountsData } from "./silent-writers.ts";
 import {
   type Consent,
-  findUncompared,
+  denyUncompared,
   listLeftByChoice,
   listLeftByHome,
   listLeftByMove,
@@ -141,11 +141,6 @@ function denyUncomparedMove(
   const target = state.get("node", targetId);
   if (!skipsCopy || !task || !target) return undefined;
   return denyUncompared(consent, () => listLeftByMove(state, task, target));
-}
-
-function denyUncompared(...input: Parameters<typeof findUncompared>): Denial | undefined {
-  const finding = findUncompared(...input);
-  return finding && { status: "failed-precondition", finding };
 }
 
 /** Denies a request that gives up a task which may still write to shared storage, unless it has consent. */

@@ -44,14 +44,14 @@ export function listLeftByHome(state: SwarmState, stack: string, home: StackHome
   });
 }
 
-export function findUncompared(
+export function denyUncompared(
   { acceptedRisks = [], hasComparedCopies }: Consent = {},
   list: () => readonly Left[],
-): Finding | undefined {
+): { readonly status: "failed-precondition"; readonly finding: Finding } | undefined {
   const open = !hasComparedCopies && list().find(({ risk }) => !acceptedRisks.includes(risk));
   if (!open) return undefined;
   const { hostname, name, risk } = open;
-  return {
+  const finding: Finding = {
     code: "copies-not-compared",
     severity: "error",
     subject: name,
@@ -59,4 +59,5 @@ export function findUncompared(
     remedy: "make this change with a current swarmctl, which compares the copies",
     risk,
   };
+  return { status: "failed-precondition", finding };
 }
