@@ -1,11 +1,14 @@
 // The commands that save, replace and put back data, with the rules for their results.
 import type { Service } from "../../../packages/proto/gen/types.ts";
+import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { upMsMin } from "../../../packages/spec/src/local-data/staying-up.ts";
 import { findHoldReason, hasCanaries } from "../../../packages/spec/src/releases/holds.ts";
+import { findRecord } from "../../../packages/spec/src/swarm-state.ts";
 import { toArchive } from "../node/memory-programs.ts";
 import { keyOf, type Mounted, type Sight } from "./replica-oracle.ts";
 import type { ReplicaWorld } from "./replica-world.ts";
 import { overlaps } from "./sources.ts";
-import type { Manner, User } from "./user.ts";
+import type { Manner, Reply, User } from "./user.ts";
 import { Violation } from "./violation.ts";
 
 interface Backup {
@@ -87,7 +90,7 @@ export class DataCommands {
         (it.service === service && (isForced || isSaved(it))) ||
         filled.some(({ source }) => overlaps(source, it.source)),
     );
-    if (reply.exitCode !== 0) {
+    if (reply.exitCode !== 0 && !(await this.#staysUp(service, reply))) {
       await this.#user.run(`backup restore ${service} --cancel`);
       if (isDue && manner === "accept")
         throw new Violation("restorable", `the backup of ${service} cannot be restored`);
@@ -256,6 +259,13 @@ export class DataCommands {
   /** Returns the command without which nothing can load the service's dump. */
   #findLoader(service: string): string | undefined {
     return this.#world.findService(service)?.spec.annotations.labels["swarmkit.ts.restore-command"];
+  }
+
+  /** A command that times out after the data has been replaced leaves the restore to watch the service. */
+  async #staysUp(service: string, { text }: Reply): Promise<boolean> {
+    if (!text.includes("stay up") || !text.includes("continues in the background")) return false;
+    await this.#world.wait(upMsMin);
+    return findRecord(this.#world.view, restoreRecords, service)?.phase === "done";
   }
 
   async #awaitTasks(): Promise<void> {
