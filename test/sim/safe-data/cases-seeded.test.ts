@@ -163,6 +163,11 @@ test.each([
     951529,
     "wait 1; safe; file accept db /a=/srv/files /c=/mnt/share/files mode=global; file accept web /a=/srv/files /c=own:ro method=dump; docker web host=h3; file accept db version=2; backup web; flags yes web /a=/mnt/share/files:ro; writing flags no db /b=own; wait 6; file yes db rollback",
   ],
+  [
+    "a restore of three replicas' dumps ends after its command has timed out",
+    960392,
+    "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);
