@@ -164,6 +164,11 @@ test.each([
     "wait 1; safe; file accept db /a=/srv/files /c=/mnt/share/files mode=global; file accept web /a=/srv/files /c=own:ro method=dump; docker web host=h3; file accept db version=2; backup web; flags yes web /a=/mnt/share/files:ro; writing flags no db /b=own; wait 6; file yes db rollback",
   ],
   [
+    "a reader follows a writer that has marked their volume as scratch",
+    961728,
+    "wait 1; files h2 /srv/files; file accept db /a=own image=store method=dump; file accept web /a=own:ro replicas=2; safe; file accept db /a=own /b=/srv/files image=store roles=/a=scratch",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

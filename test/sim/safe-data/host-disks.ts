@@ -1,7 +1,7 @@
 // The simulated hosts' disks, as the oracle sees them.
 import type { SimulatedNode } from "../node/simulated-node.ts";
 import { isStaging, placeOf, sharePath } from "../volumes/task-mounts.ts";
-import type { Disks } from "./replica-oracle.ts";
+import type { Disks } from "./sights.ts";
 
 /** All host paths of the sequences are below these. */
 const roots = ["/srv", sharePath];

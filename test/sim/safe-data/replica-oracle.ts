@@ -1,51 +1,8 @@
 // Judges what replicas see. It imports nothing from the product, and knows only the files that each replica has written or
 // read at each container path, and what the user has consented to. Each write is a file with a name of its own.
+import { type Container, type Disks, describe, keyOf, type Mounted, type Sight } from "./sights.ts";
 import { isBelow, overlaps } from "./sources.ts";
 import { Violation } from "./violation.ts";
-
-export interface Disks {
-  readonly hosts: readonly string[];
-  /** Returns the writes in a volume, or at or below a path. */
-  read(host: string, source: string): readonly string[];
-  /** Adds a new write, and returns it. */
-  write(host: string, source: string): string;
-  /** Equal names mean the same files. */
-  placeOf(host: string, source: string): string;
-  listStored(): ReadonlySet<string>;
-}
-
-export interface Mounted {
-  /** The path in the container. */
-  readonly path: string;
-  /** The volume or host path as the user has named it, or "" for an anonymous volume. */
-  readonly source: string;
-  /** Where the container's files are. It follows a directory that is renamed. */
-  location: string;
-  readonly isWritable: boolean;
-  /** Whether it is the directory that a relative path in the Compose file names, which chooses the host too. */
-  readonly isInCheckout: boolean;
-  /** Whether a constraint has sent another writer of it to this host, even if that one has yet to start. */
-  readonly hasPinnedWriter: boolean;
-}
-
-export interface Container {
-  readonly service: string;
-  /** Differs once the service has been removed and created again. */
-  readonly serviceId: string;
-  readonly replica: string;
-  readonly host: string;
-  /** Whether the user has chosen the host with a constraint, or with global mode. */
-  readonly isPinned: boolean;
-  readonly isGlobal: boolean;
-  readonly mounts: readonly Mounted[];
-}
-
-/** What a replica has last seen at one of its paths. */
-export interface Sight extends Omit<Container, "mounts">, Readonly<Mounted> {
-  readonly writes: readonly string[];
-  /** Where global tasks were writing to the source at the time. */
-  readonly globalHosts: readonly string[];
-}
 
 /** Something that is a violation unless the user has consented. */
 interface Doubt {
@@ -68,6 +25,7 @@ export class ReplicaOracle {
   readonly #disks: Disks;
   readonly #roleOf: RoleOf;
   readonly #stillWrites: (sight: Sight) => boolean;
+  readonly #isScratchVolume: (source: string) => boolean;
   readonly #running = new Set<Container>();
   /** By `REPLICA:PATH`. */
   readonly #sights = new Map<string, Sight>();
@@ -96,7 +54,13 @@ export class ReplicaOracle {
   readonly #renamed = new Set<string>();
   #isProtecting = false;
 
-  constructor(disks: Disks, roleOf: RoleOf, stillWrites: (sight: Sight) => boolean) {
+  constructor(
+    disks: Disks,
+    roleOf: RoleOf,
+    stillWrites: (sight: Sight) => boolean,
+    isScratchVolume: (source: string) => boolean,
+  ) {
+    this.#isScratchVolume = isScratchVolume;
     this.#stillWrites = stillWrites;
     this.#disks = disks;
     this.#roleOf = roleOf;
@@ -380,6 +344,7 @@ export class ReplicaOracle {
 
   #compare(before: Sight, after: Sight | undefined): void {
     // A reader has no claim to files that are disposable to all of their writers.
+    if (!before.isWritable && this.#isScratchVolume(before.source)) return;
     const isDisposable = (it: string) =>
       !before.isWritable && this.#writeRoles.get(it) === "scratch" && !this.#kept.has(it);
     const lost = before.writes.filter((it) => !after?.writes.includes(it) && !isDisposable(it));
@@ -489,12 +454,4 @@ export class ReplicaOracle {
   #doubt(doubt: Doubt): void {
     if (this.#isProtecting) this.#doubts.push(doubt);
   }
-}
-
-export function keyOf({ replica, path }: Pick<Sight, "path" | "replica">): string {
-  return `${replica}:${path}`;
-}
-
-function describe({ host, source }: Sight): string {
-  return `${source || "an anonymous volume"} on ${host}`;
 }

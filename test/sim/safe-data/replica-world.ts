@@ -37,13 +37,8 @@ import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
 import { checkoutHost, imageVolume, isNamedByUser, rolesLabel, stack } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
-import {
-  type Container,
-  type Mounted,
-  ReplicaOracle,
-  type Sight,
-  slotsMax,
-} from "./replica-oracle.ts";
+import { ReplicaOracle, slotsMax } from "./replica-oracle.ts";
+import type { Container, Mounted, Sight } from "./sights.ts";
 
 /** Containers write here only when a step says so, and to their other paths all the time. */
 const quietPath = "/c";
@@ -67,6 +62,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     this.disks,
     (service, path) => this.roleOf(service, path),
     (sight) => this.#stillWrites(sight),
+    (source) => this.#isScratchVolume(source),
   );
   readonly repository: RepositoryHost;
   /** Every archive that the repository has received. */
@@ -172,6 +168,18 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     if (own !== undefined) this.#wasScratch.set(key, marked === path && role === "scratch");
     if (marked === path || isView) return role;
     return this.#wasScratch.get(key) ? "scratch" : undefined;
+  }
+
+  /** Whether the volume has writers, and all of them have marked it as scratch. */
+  #isScratchVolume(source: string): boolean {
+    const roles = this.view
+      .find("service", { by: "all" })
+      .flatMap(({ spec }) =>
+        (spec.task.container?.mounts ?? [])
+          .filter((it) => it.type === "VOLUME" && it.source === source && !it.readonly)
+          .map(({ target }) => this.roleOf(spec.annotations.name, target)),
+      );
+    return source !== "" && roles.length > 0 && roles.every((it) => it === "scratch");
   }
 
   /** Includes scratch space, of which the oracle keeps no sight. */
