@@ -169,6 +169,11 @@ test.each([
     "wait 1; files h2 /srv/files; file accept db /a=own image=store method=dump; file accept web /a=own:ro replicas=2; safe; file accept db /a=own /b=/srv/files image=store roles=/a=scratch",
   ],
   [
+    "a replica without files joins the writer that the user has accepted beside it",
+    970407,
+    "wait 1; safe; file accept db /a=own:ro /c=/srv/files/sub; flags accept solo /a=/srv/files/sub roles=none mode=global host=h3; flags no db /a=anonymous",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

@@ -224,12 +224,27 @@ export class ReplicaOracle {
   settleWriters(): void {
     const services = new Set([...this.#running].map(({ service }) => service));
     const isRemoved = (key: string) => key.includes(" ") && !services.has(key.split(" ")[0] ?? "");
+    const awaited = this.#listAwaitedWriters();
     for (const key of this.#consents)
       if (!/^\S+\.\d+:/.test(key) && !isRemoved(key)) this.#consents.delete(key);
+    for (const key of awaited) this.#consents.add(key);
     for (const container of this.#running)
       for (const mount of container.mounts)
         if (this.#listOtherWriters(container, mount).length > 0)
           this.#consents.add(this.#writerKey(container, mount));
+  }
+
+  /** A writer that the user has accepted beside another one keeps that consent while the other has yet to get files, and to join it. */
+  #listAwaitedWriters(): readonly string[] {
+    const writers = this.sights.filter((it) => it.isWritable && this.isRunning(it.replica));
+    const isAwaited = (own: Sight, other: Sight) =>
+      other.service !== own.service &&
+      other.writes.length === 0 &&
+      overlaps(other.source, own.source);
+    return writers
+      .filter((own) => writers.some((other) => isAwaited(own, other)))
+      .map(({ service, source }) => `${service} ${source}`)
+      .filter((key) => this.#consents.has(key));
   }
 
   /** Call it after each step, since the user's answer is known only when the command has ended. */
