@@ -115,7 +115,12 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     renewCertificate: () => options.renewCertificate(),
   });
   const membership = createMembership(options, links, core);
-  const replica = { clock, view: () => store.view(), newestIndex: () => core.replica.appliedIndex };
+  const replica = {
+    clock,
+    view: () => store.view(),
+    newestIndex: () => core.replica.appliedIndex,
+    isSoleLeader: () => core.replica.isSoleLeader,
+  };
   const blobs = createBlobParts(options, links, { core, store });
   const isReplaying = (): boolean => core.replica.leader === undefined;
   const events = new EventApi({ clock, log, view: replica.view, isReplaying });

@@ -4,10 +4,9 @@ import type { EndpointsMessage, FollowEndpointsRequest } from "@swarmkit/proto/t
 import type { EndpointFollower } from "../../../core/endpoints/endpoint-follower.ts";
 import { EndpointFollowers } from "../../../core/endpoints/endpoint-followers.ts";
 import { splitMessage } from "../../../core/endpoints/split-message.ts";
-import type { Commit, ReadView } from "../../../core/store/types.ts";
-import type { Clock } from "../../base/clock.ts";
+import type { Commit } from "../../../core/store/types.ts";
 import { Feed } from "./feed.ts";
-import { endNodeFeeds, readNodeFeed } from "./node-feeds.ts";
+import { endNodeFeeds, type FeedSource, findAwaitedIndex, readNodeFeed } from "./node-feeds.ts";
 
 /**
  * The interval between messages to a node grows by this much per subscribed node, because a routing mesh change goes to
@@ -17,19 +16,12 @@ const gatherMsPerNode = 1;
 const gatherMsMin = 20;
 const gatherMsMax = 2000;
 
-export interface EndpointApiOptions {
-  readonly clock: Clock;
-  readonly view: () => ReadView;
-  /** Index of the latest log entry in the view. */
-  readonly newestIndex: () => number;
-}
-
 export class EndpointApi {
-  readonly #options: EndpointApiOptions;
+  readonly #options: FeedSource;
   readonly #followers = new EndpointFollowers();
   readonly #feeds = new Map<EndpointFollower, Feed<EndpointsMessage>>();
 
-  constructor(options: EndpointApiOptions) {
+  constructor(options: FeedSource) {
     this.#options = options;
   }
 
@@ -54,7 +46,11 @@ export class EndpointApi {
     signal: AbortSignal,
   ): AsyncGenerator<EndpointsMessage, void, undefined> {
     const { clock, newestIndex, view } = this.#options;
-    const follower = this.#followers.add(nodeId, request.index, view());
+    const follower = this.#followers.add(
+      nodeId,
+      findAwaitedIndex(this.#options, request.index),
+      view(),
+    );
     const feed = new Feed(() => this.#followers.nextMessage(follower, newestIndex()));
     this.#feeds.set(follower, feed);
     const pacing = {

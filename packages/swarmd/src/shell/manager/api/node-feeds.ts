@@ -1,5 +1,6 @@
 // The streams on which nodes follow this manager's copy of the store.
 import type { Millis } from "../../../core/lib/time.ts";
+import type { ReadView } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
@@ -7,6 +8,20 @@ import type { Feed } from "./feed.ts";
 
 /** Time allowed for a manager whose store is behind the client's version to catch up. */
 const catchUpMsMax: Millis = 5000;
+
+/** This manager's copy of the store. */
+export interface FeedSource {
+  readonly clock: Clock;
+  readonly view: () => ReadView;
+  /** Index of the latest log entry in the view. */
+  readonly newestIndex: () => number;
+  readonly isSoleLeader: () => boolean;
+}
+
+/** Returns the index that a stream must reach first. An only manager awaits none: a later one is from before a recovery. */
+export function findAwaitedIndex({ isSoleLeader }: FeedSource, knownIndex: number): number {
+  return isSoleLeader() ? 0 : knownIndex;
+}
 
 interface Pacing {
   readonly clock: Clock;

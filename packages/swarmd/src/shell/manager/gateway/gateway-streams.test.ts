@@ -7,13 +7,14 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { SoloLeader } from "../../../testing/solo-leader.ts";
 import { GatewayStreams } from "./gateway-streams.ts";
 
-async function prepare() {
+async function prepare(isSoleLeader = false) {
   const clock = new ManualClock();
   const leader = new SoloLeader(clock);
   const streams = new GatewayStreams({
     clock,
     view: () => leader.store.view(),
     newestIndex: () => leader.committed,
+    isSoleLeader: () => isSoleLeader,
     wallNow: () => clock.now(),
   });
   leader.subscribe(streams);
@@ -50,6 +51,11 @@ test("a manager that is behind the node sends nothing until it has caught up", a
   expect((await near)?.value?.index).toBe(leader.committed);
   clock.advance(60_000);
   await expect(far).rejects.toMatchObject({ code: "unavailable" });
+});
+
+test("the only manager serves a node that has seen entries which a recovery has lost", async () => {
+  const { follow, leader } = await prepare(true);
+  expect((await follow(leader.committed + 50).next()).value?.index).toBe(leader.committed);
 });
 
 test("a node that reconnects gets the changes that it missed", async () => {

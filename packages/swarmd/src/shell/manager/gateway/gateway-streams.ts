@@ -11,15 +11,19 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { CancelTimer } from "../../base/clock.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import type { EndpointApiOptions } from "../api/endpoint-api.ts";
 import { Feed } from "../api/feed.ts";
-import { endNodeFeeds, readNodeFeed } from "../api/node-feeds.ts";
+import {
+  endNodeFeeds,
+  type FeedSource,
+  findAwaitedIndex,
+  readNodeFeed,
+} from "../api/node-feeds.ts";
 
 /** The pause after a message, so that a burst of commits does not rebuild the table for each. */
 const gatherMs: Millis = 50;
 const sleepMsMax: Millis = 10 * 60_000;
 
-export interface GatewayStreamsOptions extends EndpointApiOptions {
+export interface GatewayStreamsOptions extends FeedSource {
   readonly wallNow: () => Millis;
 }
 
@@ -50,7 +54,7 @@ export class GatewayStreams {
     signal: AbortSignal,
   ): AsyncGenerator<GatewayMessage, void, undefined> {
     const { clock, newestIndex, view } = this.#options;
-    const follower = new GatewayFollower(nodeId, request.index);
+    const follower = new GatewayFollower(nodeId, findAwaitedIndex(this.#options, request.index));
     const state = { isBehind: false };
     const feed: Feed<GatewayMessage> = new Feed(() => {
       state.isBehind = follower.isBehind(newestIndex());
