@@ -160,7 +160,7 @@ async function restore(
     ...toSteps(
       context,
       { command: backupRestore, name: "backup restore", subject, flags: { id } },
-      `Stops ${subject}, or recreates it if it was removed, and replaces its data with the backup ${time}. Later changes are lost, unless you back them up first`,
+      `Stops ${subject}, or recreates it if it was removed, and replaces its data with the backup ${time}. The present data stays as an old copy`,
     ),
   };
 }
