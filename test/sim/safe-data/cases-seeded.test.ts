@@ -174,6 +174,11 @@ test.each([
     "wait 1; safe; file accept db /a=own:ro /c=/srv/files/sub; flags accept solo /a=/srv/files/sub roles=none mode=global host=h3; flags no db /a=anonymous",
   ],
   [
+    "a restore gives up the unused copy that its replica has left",
+    971227,
+    "wait 1; flush; file accept db /c=/srv/photos image=store method=pause; file accept web /c=own; safe; after 26 power-on h1; backup web; file accept web /b=/srv/photos; restore script web last; restore yes web last; file accept web /c=none; file accept db /a=own /c=/srv/photos",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

@@ -4,8 +4,9 @@ import {
   type CopyMarker,
   type CopyPresence,
   type CopyRecord,
+  isUnusedCopy,
 } from "../records/volume-copies.ts";
-import type { CurrentCopy } from "./current-copies.ts";
+import { type CurrentCopy, originOf } from "./current-copies.ts";
 
 /** Data that drops off the list was marked as discarded long ago, unless its node has been away ever since. */
 const replacedIdsMax = 32;
@@ -44,10 +45,12 @@ interface Choice {
 export function chooseCopy(copies: readonly CopyRecord[], choice: Choice): CopyRecord {
   const { place, kept, givenUp, freshId } = choice;
   const others = givenUp.map(({ record }) => record);
-  const inherited = [...(kept ? [kept.record] : []), ...others].flatMap(({ replaces }) =>
-    replaces.split(","),
-  );
-  const ids = new Set([...others.map(({ dataId }) => dataId), ...inherited]);
+  const known = [...(kept ? [kept.record] : []), ...others];
+  const inherited = known.flatMap(({ replaces }) => replaces.split(","));
+  // The choice has an origin of its own, beside which an unused copy of the former one would count as separate data.
+  const origins = new Set(known.map(originOf));
+  const unused = copies.filter((it) => isUnusedCopy(it) && origins.has(originOf(it)));
+  const ids = new Set([...[...others, ...unused].map(({ dataId }) => dataId), ...inherited]);
   const dataId = kept?.record.dataId ?? freshId;
   const replaced = [...ids].filter((id) => id !== "" && id !== dataId);
   const [predecessor] = others;

@@ -107,7 +107,7 @@ function findNewest(
   return record && { record, onNodes, rivals: [] };
 }
 
-function originOf({ dataId, divergedFrom }: CopyRecord): string {
+export function originOf({ dataId, divergedFrom }: CopyRecord): string {
   return divergedFrom || dataId;
 }
 
