@@ -263,7 +263,7 @@ export class DataCommands {
 
   /** A command that times out after the data has been replaced leaves the restore to watch the service. */
   async #staysUp(service: string, { text }: Reply): Promise<boolean> {
-    if (!text.includes("stay up") || !text.includes("continues in the background")) return false;
+    if (!/stay up.*the restore continues in the background/s.test(text)) return false;
     await this.#world.wait(upMsMin);
     return findRecord(this.#world.view, restoreRecords, service)?.phase === "done";
   }
