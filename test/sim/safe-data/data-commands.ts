@@ -198,6 +198,8 @@ export class DataCommands {
     // The command refuses to replace another mount's files with the directory around them.
     const isInside = (it: Sight) => it.isWritable && it.location.startsWith(`${location}/`);
     if (replicas.sights.some(isInside)) return;
+    const mounts = this.#world.services.flatMap(({ spec }) => spec.task.container?.mounts ?? []);
+    if (mounts.some((it) => !it.readonly && it.source.startsWith(`${location}/`))) return;
     // The data returns to a volume of its name, where the oracle does not see it if that is now scratch space.
     const isScratch = (name: string) =>
       this.#world
