@@ -234,13 +234,11 @@ export class ReplicaOracle {
           this.#consents.add(this.#writerKey(container, mount));
   }
 
-  /** A writer that the user has accepted beside another one keeps that consent while the other has yet to get files, and to join it. */
+  /** A writer that the user has accepted beside another one keeps that consent while they are on separate hosts. */
   #listAwaitedWriters(): readonly string[] {
     const writers = this.sights.filter((it) => it.isWritable && this.isRunning(it.replica));
     const isAwaited = (own: Sight, other: Sight) =>
-      other.service !== own.service &&
-      other.writes.length === 0 &&
-      overlaps(other.source, own.source);
+      other.service !== own.service && overlaps(other.source, own.source);
     return writers
       .filter((own) => writers.some((other) => isAwaited(own, other)))
       .map(({ service, source }) => `${service} ${source}`)

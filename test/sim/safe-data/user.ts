@@ -81,7 +81,8 @@ export class User {
       ? await this.#type({ line, files }, acceptFirst(1))
       : await this.#type({ line: `${flags} ${line}`, files });
     // swarmctl names the risks that it finds itself before the leader's, and a promotion names them one by one.
-    const isGradual = isTerminal || /did not answer|service promote/.test(reply.text + line);
+    const isGradual =
+      isTerminal || /did not answer|cannot be asked|service promote/.test(reply.text + line);
     for (let count = 1; repeated.isRefused && isGradual && count <= risksMax; count += 1) {
       this.#noteRefusal(before, line);
       flags += ` ${listFlags(repeated.text).join(" ")}`;
