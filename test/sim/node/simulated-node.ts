@@ -130,6 +130,10 @@ export class SimulatedNode implements MemoryHost {
     return this.#containers.imageVolumes;
   }
 
+  get deadPaths(): Set<string> {
+    return this.#containers.deadPaths;
+  }
+
   get imageEnv(): Map<string, readonly string[]> {
     return this.#containers.imageEnv;
   }

@@ -213,27 +213,71 @@ test("a new constraint does not take a service that has never run to a node with
   expect(await submit(world, { web: writer(on("h3")) })).toContain("is a share, but not on h3");
 });
 
-test.each([
-  ["an empty share", "/mnt/share", undefined, false],
-  ["another export with files", "/mnt/share/up", { other: "1" }, false],
-  ["the same path at another address", "/mnt/share", { photo: "1" }, true],
-])(
-  "a drain takes a replica to %s only if that can be its share",
-  async (_, point, files, isAccepted) => {
-    const world = await start();
-    const [, { node }] = world.hosts;
-    node.unmount("/mnt/share");
-    node.mount(point, new Share());
-    node.write(path, files ?? {});
+/** h2 has another export at the path. */
+async function startWithOtherExport(files: Record<string, string>, isDeployed = false) {
+  const world = await start();
+  if (isDeployed) {
     await world.ctl("node pause h2");
     await submit(world, { db: writer({ labels }) });
-    expect(hostsOf(world)).toEqual(["h1"]);
     await world.ctl("node activate h2");
+  }
+  const [, { node }] = world.hosts;
+  node.unmount("/mnt/share");
+  node.mount("/mnt/share", new Share());
+  node.write(path, files);
+  return world;
+}
+
+test.each([{}, { other: "1" }])(
+  "a drain takes no replica to another export with %j",
+  async (files) => {
+    const world = await startWithOtherExport(files, true);
     await world.ctl("node update --availability drain h1");
     await world.wait(60_000);
-    expect(hostsOf(world)).toEqual(isAccepted ? ["h2"] : []);
+    expect(hostsOf(world)).toEqual([]);
     await world.ctl("node activate h1");
     await world.wait(60_000);
     expect(world.read()).toEqual([{ photo: "1" }]);
   },
 );
+
+test("new replicas start on the only export that has files", async () => {
+  const world = await startWithOtherExport({});
+  await submit(world, { db: writer({ labels, replicas: 3 }) });
+  expect(hostsOf(world)).toEqual(["h1", "h1", "h1"]);
+});
+
+test("new replicas wait for a choice between exports with files", async () => {
+  const world = await startWithOtherExport({ other: "1" });
+  await submit(world, { db: writer({ labels, replicas: 2 }) });
+  expect(hostsOf(world)).toEqual([]);
+  await world.ctl(`volume choose ${path} --node h2`, "service scale shop_db=3");
+  expect(hostsOf(world)).toEqual(["h2", "h2", "h2"]);
+});
+
+test("a global service needs consent to run on different exports", async () => {
+  const world = await startWithOtherExport({});
+  const placement = { constraints: ["node.hostname!=h3"] };
+  const stderr = await submit(world, { db: writer({ labels, mode: "global", placement }) });
+  expect(stderr).toMatch(/is a share, but not on h2.*--accept-risk split:shop_db:\/a/s);
+});
+
+test("the choice of another export prints a command that returns to the first", async () => {
+  const world = await startWithOtherExport({ other: "1" }, true);
+  await world.ctl("node update --availability drain h1");
+  const output = await world.ctl(`volume choose ${path} --node h2 --force`);
+  await world.wait(30_000);
+  expect(world.read()).toEqual([{ other: "1" }]);
+  const [, undo = ""] = /run 'swarmctl (.*)'/.exec(output) ?? [];
+  await world.ctl("node activate h1", "service scale shop_db=0", undo, "service scale shop_db=1");
+  expect(world.read()).toEqual([{ photo: "1" }]);
+});
+
+test("a replica leaves a node whose share has died", async () => {
+  const world = await start();
+  await submit(world, { db: writer({ labels }) });
+  const [{ host, node }] = world.list();
+  node.deadPaths.add(path);
+  await world.crash();
+  expect(hostsOf(world)).toEqual([host === "h1" ? "h2" : "h1"]);
+});

@@ -14,6 +14,7 @@ import {
   toHostName,
 } from "../local-data/directories.ts";
 import { findNodeOf, isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
+import { listMeantExports } from "../local-data/exports.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { listSoleWriters } from "../local-data/path-peers.ts";
 import { adviseOnChoice, adviseOnJobData } from "../local-data/path-users.ts";
@@ -139,17 +140,20 @@ export function findMissingFiles(
     const isShare = answers.some(({ files }) => files === "shared");
     const having = isShare ? [] : listUnownedFiles(after, answers, proposal);
     if (!isShare && having.length === 0) return [];
-    const answered = answers.flatMap(({ files, nodeId }) => {
-      const node = proposal.state.get("node", nodeId);
-      return node ? { node, isLacking: files !== (isShare ? "shared" : "local") } : [];
+    const answered = answers.flatMap((answer) => {
+      const node = proposal.state.get("node", answer.nodeId);
+      return node ? { ...answer, node } : [];
     });
     const eligible = answered.filter(({ node }) => proposal.eligibleNodes(after).has(node));
+    const [meant] = listMeantExports(proposal.state, hostPathOf(mount), eligible);
+    const isLacking = ({ exportPath = meant, files }: PathAnswer): boolean =>
+      files !== (isShare ? "shared" : "local") || (meant !== undefined && exportPath !== meant);
     // A label can make any node eligible, and no record would then tell of the share.
     const isOpen = eligible.length === 0;
-    const lacking = (isOpen ? answered : eligible).filter((it) => it.isLacking);
+    const lacking = (isOpen ? answered : eligible).filter(isLacking);
     const hosts = lacking.map(({ node }) => nodeName(node));
     if (hosts.length === 0 || (!isGlobal(after) && hosts.length < eligible.length)) return [];
-    const provide = isShare ? "mount the share there" : "copy the files there";
+    const provide = isShare ? `mount ${meant ?? "the share"} there` : "copy the files there";
     return {
       kind: "split",
       code: "dropped-directory",

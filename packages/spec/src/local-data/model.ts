@@ -59,6 +59,7 @@ export {
   nameAnonymousVolume,
 } from "./displaced.ts";
 export { blocksSafeDefaults, findReleaseBar } from "./earlier-nodes.ts";
+export { listMeantExports } from "./exports.ts";
 export {
   describeLackedFiles,
   describeMissingCopy,

@@ -34,7 +34,7 @@ import {
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
 import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./path-peers.ts";
-import { findLastMissingBind } from "./places.ts";
+import { findLastAttempt, findLastMissingBind } from "./places.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -55,6 +55,8 @@ export interface PathSurvey {
   readonly local: readonly string[];
   readonly shared: readonly string[];
   readonly empty: readonly string[];
+  /** Whether the shared ones have different exports with files. Otherwise, a node with another export counts as empty. */
+  readonly hasRivalShares: boolean;
   /** Set only while tasks wait, so that each placement gets new answers. */
   readonly isCurrent: boolean;
   /** The node that the user has chosen for the tasks that wait. */
@@ -67,6 +69,7 @@ export const noSurvey: PathSurvey = {
   local: [],
   shared: [],
   empty: [],
+  hasRivalShares: false,
   isCurrent: false,
   chosenId: "",
 };
@@ -184,7 +187,12 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const among = (ids: readonly string[]): string[] =>
     [...new Set(ids)].filter((id) => eligible.has(id));
   const [local, shared] = [among(survey.local), among(survey.shared)];
-  if (mayLeaveShare(binding)) return { nodeIds: orAny(shared) };
+  // A node whose share has died cannot answer, and so keeps its last answer.
+  if (mayLeaveShare(binding))
+    return {
+      nodeIds: orAny(omit(shared, [findLastAttempt(state, task)?.nodeId ?? ""])) ?? orAny(shared),
+    };
+  if (survey.hasRivalShares && binding.isWritable) return doubtRivals(open, shared);
   const found = [...local, ...shared];
   // A global service's hook may use any node's files.
   const isPerNode =
@@ -213,16 +221,19 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
     return { nodeIds: keepClosest(withFiles, users, task, binding) };
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
   const havingIds = among([...found, ...withFiles]);
-  if (isWritten && local.length > 0 && havingIds.length > 1)
-    return {
-      doubt: formatDoubt(survey.path, `${nameSome(nameNodes(open, havingIds))} ${rivalFilesDoubt}`),
-    };
+  if (isWritten && (local.length > 0 || survey.hasRivalShares) && havingIds.length > 1)
+    return doubtRivals(open, havingIds);
   const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
   const removed = isPerNode || havingIds.length > 0 ? [] : listRemovedHosts(state, task, open);
   const silent = [...removed, ...(nodeIds ? [] : nameNodes(open, listSilent(state, task, open)))];
   if (silent.length === 0) return { nodeIds };
   const why = `no node has reported files there, but ${nameSome(silent)} ${silentNodesDoubt}`;
   return { doubt: formatDoubt(survey.path, why) };
+}
+
+function doubtRivals(open: OpenPath, nodeIds: readonly string[]): Pick<PathVerdict, "doubt"> {
+  const why = `${nameSome(nameNodes(open, nodeIds))} ${rivalFilesDoubt}`;
+  return { doubt: formatDoubt(open.survey.path, why) };
 }
 
 /** Of writers with separate files, a replica joins those of its own service, or else those of the very same path. */

@@ -95,6 +95,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "mount that disk or share on the task's node; to write to the directory below the mount point instead, run 'swarmctl volume choose PATH --node NODE --force'",
   ],
   [
+    /bind source path is not on its export/,
+    "mount the export with the files on the task's node, by the same server address; to continue on the node's export instead, run 'swarmctl volume choose PATH --node NODE'",
+  ],
+  [
     /bind source path is not the file/,
     "if it is a configuration file, mount it with :ro; otherwise mount its disk or move the original directory back, or accept the new file with 'swarmctl volume choose PATH --node NODE'",
   ],

@@ -1,12 +1,13 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
 import { listDirectories, sharersOf, toData } from "@swarmkit/spec/data-model";
-import { hasSameShare } from "@swarmkit/spec/directories";
+import { type DirectoryRecord, hasSameShare, isOnShare } from "@swarmkit/spec/directories";
 import {
   containerName,
   findMountedVolume,
   taskIdOfContainer,
   toWarning,
 } from "@swarmkit/spec/local-data-operations";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { hasVolumeIndex } from "@swarmkit/spec/policies";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { formatRevertCommand } from "@swarmkit/spec/text";
@@ -74,12 +75,13 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       throw new CliError("failed", { what, why: doubt.why, remedy });
     }
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
-    const sharing = kind === "path" ? await listSharingHosts(context, volume, inspection) : [];
+    const shares = kind === "path" ? await listShares(context, volume) : [];
+    // A host that has the chosen node's share keeps the live files, so nothing is discarded there.
+    const sharing = shares.filter((it) => hasSameShare(it, inspection)).map((it) => it.hostname);
     const choice = await requestWithConsent(context, "ChooseCopy", request, what);
     if (kind === "volume") await inspectCopy(client, node, volume);
     const losers = nodes.filter(
-      (it) =>
-        choice.discardedNodeIds.includes(it.id) && !sharing.includes(it.description?.hostname),
+      (it) => choice.discardedNodeIds.includes(it.id) && !sharing.includes(nodeName(it)),
     );
     // A node that cannot be asked marks its copy when it reconnects.
     const reachable = losers.filter(({ status }) => status.state === "READY");
@@ -91,21 +93,31 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
         : `, and the tasks that use it are replaced on ${nodeName(node)}`;
     if (losers.length > 0)
       context.tell(`The discarded data stays on ${nameSome(losers.map(nodeName))}${outlook}\n`);
-    for (const host of losers.map(nodeName))
-      context.tell(`To put the data of ${host} back, run '${formatRevertCommand(volume, host)}'\n`);
+    for (const host of losers.map(nodeName)) {
+      // Between two shares, the swarm cannot rule out that they are one, and so lists no old copy.
+      const isUnlisted = inspection?.isLocal === false && shares.some((it) => it.hostname === host);
+      const choose = formatShellLine([
+        "swarmctl",
+        "volume",
+        "choose",
+        volume,
+        "--node",
+        host,
+        "--force",
+      ]);
+      context.tell(
+        isUnlisted
+          ? `To return to the share of ${host}, stop its services, and run '${choose}'\n`
+          : `To put the data of ${host} back, run '${formatRevertCommand(volume, host)}'\n`,
+      );
+    }
     const writers = await Promise.all(losers.map((it) => findLeftWriters(context, volume, it)));
     printFindings(context, [...choice.findings, ...writers.flat()]);
   },
 });
 
-/** A host that has the chosen node's share keeps the live files, so nothing is discarded there. */
-async function listSharingHosts(
-  { client }: CommandContext,
-  path: string,
-  found: Parameters<typeof hasSameShare>[1],
-): Promise<readonly (string | undefined)[]> {
-  const records = await readLocalData(client, (state) => listDirectories(state, path));
-  return records.filter((it) => hasSameShare(it, found)).map(({ hostname }) => hostname);
+function listShares({ client }: CommandContext, path: string): Promise<readonly DirectoryRecord[]> {
+  return readLocalData(client, (state) => listDirectories(state, path).filter(isOnShare));
 }
 
 /** Only a replica can be moved. */

@@ -5,6 +5,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
   awaitsPaths,
+  listMeantExports,
   listOpenPaths,
   type PathSurvey,
   surveyRecords,
@@ -98,13 +99,17 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     const isMissed = [...answers.values()].every((it) => classify(it) === "empty");
     const stands = (id: string, kind: Answer): boolean =>
       store.get("node", id) ? !answers.has(id) : kind === "local" && isMissed;
+    const exports = listMeantExports(store, survey.path, [...answers.values()]);
+    const judge = (it: VolumeInspection): Answer =>
+      it.exportPath && !exports.includes(it.exportPath) ? "empty" : classify(it);
     const list = (kind: Answer): readonly string[] =>
       [
         ...old[kind].filter((id) => stands(id, kind)),
-        ...[...answers].flatMap(([id, it]) => (classify(it) === kind ? id : [])),
+        ...[...answers].flatMap(([id, it]) => (judge(it) === kind ? id : [])),
       ].sort();
     const lists = { local: list("local"), shared: list("shared"), empty: list("empty") };
-    store.update((tx) => putRecord(tx, surveyRecords, key, { ...old, ...lists, isCurrent: true }));
+    const found = { ...lists, hasRivalShares: exports.length > 1, isCurrent: true };
+    store.update((tx) => putRecord(tx, surveyRecords, key, { ...old, ...found }));
     this.#dueAt.set(key, now + repeatMs);
     return this.tick(world);
   }

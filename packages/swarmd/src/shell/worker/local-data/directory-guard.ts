@@ -21,7 +21,7 @@ import { ExecutorError } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 import { pollDuring } from "./first-files.ts";
-import { findMountPoint, identifyDirectory, isOtherExport, locateExport } from "./host-paths.ts";
+import { findMountPoint, identifyDirectory, locateExport } from "./host-paths.ts";
 import { hasFiles } from "./marker-file.ts";
 import { MountedDirectories, type Sighting } from "./mounted-directories.ts";
 
@@ -81,10 +81,13 @@ export class DirectoryGuard {
     }
     for (const [path, expected] of Object.entries(readClaims(task, taskMarkers.mountClaims))) {
       const found = await this.#check(path, this.localPaths[path] ? localIdentityPrefix : "");
-      const isElsewhere = expected.startsWith("//")
-        ? isOtherExport(this.#exports[path], expected, found?.isEmpty)
-        : isBelowMount(found?.mountPoint, expected);
-      if (isElsewhere)
+      const own = this.#exports[path] ?? expected;
+      if (expected.startsWith("//") && own !== expected)
+        throw new ExecutorError(
+          "rejected",
+          `bind source path is not on its export: ${path} is on ${own}, but its files are on ${expected}`,
+        );
+      if (!expected.startsWith("//") && isBelowMount(found?.mountPoint, expected))
         throw new ExecutorError(
           "rejected",
           `bind source path is not on its disk or share: ${path}`,

@@ -52,17 +52,6 @@ export async function locateExport(disk: Disk, path: string): Promise<string | u
   return origin.startsWith("//") ? origin : undefined;
 }
 
-/** One server can have an address in each network, so the same path on another address will do if it has files. */
-export function isOtherExport(
-  found: string | undefined,
-  expected: string,
-  isEmpty = false,
-): boolean {
-  if (found === undefined || found === expected) return false;
-  const withoutServer = (origin: string): string => origin.replace(/^\/\/[^/]*/, "");
-  return isEmpty || withoutServer(found) !== withoutServer(expected);
-}
-
 /** Resolves the links in the part of the path that exists. */
 export function followExisting(disk: Disk, path: string): Promise<string> {
   if (path === dirname(path)) return Promise.resolve(path);

@@ -1,0 +1,31 @@
+// Nodes can have different exports at one path, as staging and production hosts do. Only the server's address and path tell
+// them apart.
+
+import type { SwarmState } from "../swarm-state.ts";
+import { isOnShare } from "./directories.ts";
+import { isLeftOver, listDirectories } from "./directory-locator.ts";
+
+interface FoundExport {
+  readonly exportPath?: string | undefined;
+  readonly hasFiles?: boolean | undefined;
+}
+
+/** Returns the exports that the path can mean: those that its writers have, or else those with files, or else the commonest one. */
+export function listMeantExports(
+  state: SwarmState,
+  path: string,
+  answers: readonly FoundExport[],
+): readonly string[] {
+  const known = answers.filter((it) => it.exportPath);
+  const groups = [...Map.groupBy(known, (it) => it.exportPath ?? "")].sort(
+    ([one, left], [other, right]) => right.length - left.length || (one < other ? -1 : 1),
+  );
+  const all = groups.map(([name]) => name);
+  if (all.length < 2) return all;
+  const written = listDirectories(state, path)
+    .filter((it) => it.isWritable && isOnShare(it) && !isLeftOver(state, it))
+    .map(({ exportPath }) => exportPath);
+  const filled = known.filter((it) => it.hasFiles).map(({ exportPath }) => exportPath);
+  const meant = [written, filled].map((some) => all.filter((it) => some.includes(it)));
+  return meant.find((it) => it.length > 0) ?? all.slice(0, 1);
+}
