@@ -179,6 +179,16 @@ test.each([
     "wait 1; flush; file accept db /c=/srv/photos image=store method=pause; file accept web /c=own; safe; after 26 power-on h1; backup web; file accept web /b=/srv/photos; restore script web last; restore yes web last; file accept web /c=none; file accept db /a=own /c=/srv/photos",
   ],
   [
+    "a move of scratch space leaves another service its data in that volume",
+    2100345,
+    "wait 1; file accept db /a=own image=store roles=/a=scratch replicas=2; flags accept solo /a=own replicas=2; safe; ctl accept service move shop_db.1 h3 --no-copy",
+  ],
+  [
+    "a restore leaves a global writer the copy that the replica has used earlier",
+    1100497,
+    "wait 1; file accept db /a=own /c=./data method=pause mode=global; file accept web /a=./data roles=/a=scratch; safe; file accept web /a=own; power-off h1; wait 45; power-on h1; file accept web roles=/c=shared; backup web; restore no web last; power-off h1",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

@@ -132,6 +132,7 @@ export {
 export {
   findMount,
   type Location,
+  listGlobalWriters,
   locateVolume,
   locateVolumes,
   ownerOf,

@@ -67,6 +67,20 @@ export function sharersOf(state: SwarmState, name: string): readonly Sharer[] {
   });
 }
 
+/** Returns the global services that write to the node's copy. They cannot follow the data elsewhere, even while they have no task there. */
+export function listGlobalWriters(
+  state: SwarmState,
+  name: string,
+  nodeId: string,
+): readonly Service[] {
+  const node = state.get("node", nodeId);
+  return sharersOf(state, name).flatMap(({ mount, service }) =>
+    service.spec.global && mount.isWritable && node && meetsConstraints(service.spec.task, node)
+      ? service
+      : [],
+  );
+}
+
 /** Maps each volume to the services that may have a version with it in force. */
 const indexServices = cacheByIdentity((services: readonly Service[]) =>
   groupByEach(

@@ -9,6 +9,7 @@ import {
   keyOfSlot,
   type Location,
   listCopies,
+  listGlobalWriters,
   locateVolume,
   userOfSlot,
 } from "@swarmkit/spec/data-model";
@@ -69,12 +70,13 @@ export function prepareSteps(
     const own = findCurrent(view, copies).filter(
       ({ record }) => writer !== "" && record.writer === writer,
     );
-    // The separate copy of another service's replica is not this slot's to give up.
+    // The separate copy of another service's replica or global task is not this slot's to give up.
     const isForeign = ({ record }: CurrentCopy): boolean =>
       record.isPerNode &&
       record.nodeId !== nodeId &&
-      record.serviceId !== service.id &&
-      view.get("service", record.serviceId) !== undefined;
+      [view.get("service", record.serviceId), ...listGlobalWriters(view, name, record.nodeId)].some(
+        (it) => it !== undefined && it.id !== service.id,
+      );
     // A marker outlives its swarm, and the old copy that a drill's host has shares its ID with production's current one.
     const givenUp = (isDrill(view) ? [] : [current ?? [], alternatives, own])
       .flat()

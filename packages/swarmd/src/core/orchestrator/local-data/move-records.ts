@@ -1,10 +1,11 @@
 // Records in the index what a move has done to the volumes, without waiting for the nodes to report it.
 
-import { meetsConstraints } from "@swarmkit/spec";
 import {
+  bindingsOf,
   currentOn,
   findCopy,
   listCopies,
+  listGlobalWriters,
   locateVolume,
   locateVolumes,
   sharersOf,
@@ -72,16 +73,17 @@ export function chooseTargetCopies(world: MoveWorld, move: MoveRecord): void {
       usersOf(transaction, volumeOn(mount.name, nodeId)).some(
         ({ serviceId, slot }) => serviceId === service.id && slot !== move.slot,
       );
-    // So does a global writer, which cannot follow, even while it has no task there.
-    const hasGlobalWriter = (nodeId: string): boolean => {
-      const node = transaction.get("node", nodeId);
-      return sharersOf(transaction, mount.name).some(
-        ({ mount: its, service: { spec } }) =>
-          spec.global && its.isWritable && node && meetsConstraints(spec.task, node),
-      );
-    };
+    // So do other services' writers if this one has only scratch space there, for which nobody has been asked.
+    const isScratch = bindingsOf(transaction, user).some(
+      (it) => it.name === mount.name && it.role === "scratch",
+    );
+    const hasOtherWriter = sharersOf(transaction, mount.name).some(
+      (it) => it.service.id !== service.id && it.mount.isWritable,
+    );
     const isUsed = ({ nodeId }: CopyRecord): boolean =>
-      hasOtherReplica(nodeId) || hasGlobalWriter(nodeId);
+      (isScratch && hasOtherWriter) ||
+      hasOtherReplica(nodeId) ||
+      listGlobalWriters(transaction, mount.name, nodeId).length > 0;
     const givenUp = [location.current, ...location.alternatives]
       .flatMap(withRivals)
       .filter(({ record }) => record.dataId !== kept?.record.dataId)
