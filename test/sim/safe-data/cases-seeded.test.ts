@@ -189,6 +189,11 @@ test.each([
     "wait 1; file accept db /a=own /c=./data method=pause mode=global; file accept web /a=./data roles=/a=scratch; safe; file accept web /a=own; power-off h1; wait 45; power-on h1; file accept web roles=/c=shared; backup web; restore no web last; power-off h1",
   ],
   [
+    "a directory that is scratch at only one of its paths becomes an old copy",
+    2110547,
+    "wait 1; safe; file accept db /a=own image=store method=pause roles=/a=scratch host=h3; file yes db /a=/srv/photos; grpc db /c=/srv/photos; file yes db /a=own",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

@@ -1,6 +1,6 @@
 // Lists the old copies of the whole swarm, and finds the mount that has taken the place of each.
 
-import type { Resource, Service, Task } from "@swarmkit/proto/types";
+import type { Mount, Resource, Service, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { programOf } from "../pods/writers.ts";
@@ -261,8 +261,10 @@ export function listMountings(
   idleSlots: readonly number[] = [],
 ): readonly Mounting[] {
   const { spec } = service;
+  // Of several mounts of one source, the one that makes it data counts.
+  const rank = (it: Mount): number => (it.readonly ? 2 : Number(roleOf(spec, it) === "scratch"));
   const mounts = (spec.task.container?.mounts ?? []).toSorted(
-    (left, right) => Number(left.readonly) - Number(right.readonly),
+    (left, right) => rank(left) - rank(right),
   );
   if (mounts.length === 0 || ownerIdOf(spec) !== undefined || isOneOff(spec)) return [];
   const slots = spec.replicated
