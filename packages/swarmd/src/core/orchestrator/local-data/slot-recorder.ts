@@ -62,11 +62,11 @@ export class SlotRecorder implements Component {
       followMounts(store, event);
       if (event.table === "task" && event.kind === "update") {
         const service = store.get("service", event.object.serviceId);
-        if (service === undefined) {
-          recordLeftover(store, event.object);
-          if (compareTaskStates(event.old.status.state, "RUNNING") < 0)
-            recordFirstDirectories(store, event.object);
-        } else if (hasStarted(event.object)) recordTask(store, service, event.object);
+        if (service === undefined) recordLeftover(store, event.object);
+        else if (hasStarted(event.object)) recordTask(store, service, event.object);
+        const isOver = service === undefined || event.object.status.state === "SHUTDOWN";
+        if (isOver && compareTaskStates(event.old.status.state, "RUNNING") < 0)
+          recordFirstDirectories(store, event.object);
         if (hasStarted(event.object) && !hasStarted(event.old))
           forgetScratchDirectories(store, expandPaths(store, event.object));
       } else if (event.table === "task" && event.kind === "remove") {
@@ -173,7 +173,7 @@ function recordLeftover(store: Batch, task: Task): void {
   );
 }
 
-/** A replica's first task can start as its protected service is removed. Its files are listed only if their directories have records. */
+/** A replica's first task can start as it, or its mount, is being removed. Its files are listed only if their directories have records. */
 function recordFirstDirectories(store: Batch, task: Task): void {
   // A report can skip states, so a task that has had a container may have run.
   const { container, state } = task.status;
@@ -181,11 +181,16 @@ function recordFirstDirectories(store: Batch, task: Task): void {
   const isReplica = task.slot > 0 && task.jobIteration === undefined;
   if (!isReplica || !protectsData(store, findLabels(store, task))) return;
   const user = expandPaths(store, task);
+  // A successor that mounts the path is placed by a survey, and gets the record.
+  const pending = store
+    .find("task", { by: "slot", serviceId: task.serviceId, slot: task.slot })
+    .filter((it) => it.id !== task.id && isWanted(it))
+    .flatMap((it) => listDirectoryMounts(store, expandPaths(store, it)).map(hostPathOf));
   // The records of scratch space end with their service.
   const paths = listDirectoryMounts(store, user)
     .filter((it) => roleOf(findLabels(store, task), it) !== "scratch")
     .map(hostPathOf)
-    .filter((path) => findDirectory(store, user, path) === undefined);
+    .filter((path) => !pending.includes(path) && findDirectory(store, user, path) === undefined);
   if (paths.length > 0)
     store.update((tx) => recordDirectories(tx, user, task.nodeId, (it) => paths.includes(it)));
 }
