@@ -199,6 +199,11 @@ test.each([
     "wait 1; safe; file yes db /a=/srv/photos; grpc db /c=/srv/photos; file yes db replicas=0; file yes db /a=own",
   ],
   [
+    "a directory becomes an old copy although it keeps a scratch path for a while",
+    2110547,
+    "wait 1; safe; file accept db /a=own image=store method=pause roles=/a=scratch host=h3; file yes db /a=/srv/photos; grpc db /c=/srv/photos; file yes db replicas=0; file yes db /a=own",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

@@ -139,10 +139,11 @@ function compareMounts(
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
   // Data that is only read stays noted, because nothing notes the end of a read-only mount.
   const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
+  const previous = listMountings(store, before, slots);
   // Only a mark at the data's own path gives it up.
   const isNewScratch = (it: Mounting): boolean =>
     roleOf(it.service.spec, it) === "scratch" &&
-    !mountsOf(before)?.some(({ source, target }) => source === it.source && target === it.target);
+    !previous.some(({ source, target }) => source === it.source && target === it.target);
   const mounted = new Set(written.filter((it) => !isNewScratch(it)).map(({ name }) => name));
   // An image's volume returns only after its task has been placed, which may be on another node than the data.
   const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
@@ -161,7 +162,7 @@ function compareMounts(
   };
   const noted = new Set<string>();
   // Data that several slots have had is noted for the first, since the idle ones come last.
-  for (const { isWritable, name, source, target, user } of listMountings(store, before, slots)) {
+  for (const { isWritable, name, source, target, user } of previous) {
     const isScratch = mountsOf(before)?.some(
       (it) => it.target === target && roleOf(before.spec, it) === "scratch",
     );
