@@ -245,6 +245,13 @@ export class ReplicaOracle {
       .filter((key) => this.#consents.has(key));
   }
 
+  /** The user has mounted displaced data at its path again, and marked it, even if no replica has started on it since. */
+  releaseScratch(isMounted: (sight: Sight) => boolean): void {
+    for (const sight of this.displaced)
+      if (isMounted(sight) && this.#roleOf(sight.service, sight.path) === "scratch")
+        for (const write of sight.writes) this.#kept.delete(write);
+  }
+
   /** Call it after each step, since the user's answer is known only when the command has ended. */
   judge(): void {
     for (const container of this.#running) this.#look(container);

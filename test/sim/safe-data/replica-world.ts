@@ -199,6 +199,9 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
   /** Throws a violation, or else ends the consents to the changes that are complete. */
   judge(): void {
     this.#noteExits();
+    this.replicas.releaseScratch(({ path, service, source }) =>
+      this.listMounts(service).some((it) => it.path === path && it.source === source),
+    );
     this.replicas.judge();
     const tasks = this.view
       .find("task", { by: "all" })
