@@ -204,6 +204,11 @@ test.each([
     "wait 1; safe; file accept db /a=own image=store method=pause roles=/a=scratch host=h3; file yes db /a=/srv/photos; grpc db /c=/srv/photos; file yes db replicas=0; file yes db /a=own",
   ],
   [
+    "a deployment finds no new risk after it has created the service with a hook",
+    2130661,
+    "wait 1; safe; file accept db /a=/srv/files/sub /b=/srv/photos:ro method=dump; file accept web /a=own /c=/srv/photos; file yes db rename=store; file yes store rename=db; file no db hook=ok image=store; ctl yes stack rm shop; deploy accept",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

@@ -224,7 +224,8 @@ export class Scenario {
   /** Rule: a change that leaves the mounts, the placement and the writers alone needs no consent. */
   async #useFlags(manner: Manner, short: string, words: readonly string[]): Promise<void> {
     const name = fullName(short);
-    const spec = this.world.findService(name)?.spec;
+    const service = this.world.findService(name);
+    const spec = service?.spec;
     // Only the file creates the stack's services.
     if (spec === undefined && (name !== short || words[0] === "rollback")) return;
     const line =
@@ -232,7 +233,9 @@ export class Scenario {
         ? `service rollback -d ${name}`
         : toCommand(name, readChange(words), spec);
     const { isRefused } = await this.#user.run(line, manner);
-    const isHarmless = spec !== undefined && /^(version=\d+|replicas=0)$/.test(words.join(" "));
+    // A change to a held service can release the version that waits, with its other mounts.
+    const isFree = service !== undefined && findHoldReason(service) === undefined;
+    const isHarmless = isFree && /^(version=\d+|replicas=0)$/.test(words.join(" "));
     // A paused node would not start the replacement.
     const hasPaused = this.world.view
       .find("node", { by: "all" })

@@ -63,7 +63,7 @@ import {
   type OwnedData,
 } from "./owned-data.ts";
 import { findLeftCopies } from "./per-node-data.ts";
-import { createdAt, findMovedPath, listPredecessors, toReturn } from "./predecessors.ts";
+import { createdAt, findMovedPath, listPredecessors, removedAt, toReturn } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
 import { maySplit } from "./unused-data.ts";
@@ -211,7 +211,9 @@ function findLoss(
     before === undefined && mountsOf(after).some((it) => it.target === mount.target);
   const inherits = (spec: ServiceSpec): boolean => {
     const [stored] = proposal.state.find("service", { by: "name", name: spec.annotations.name });
-    const keeps = isAnonymous(mount) || (stored !== undefined && sees(stored.spec));
+    // A deployment stores a service with a hook before the others.
+    const isOlder = stored !== undefined && createdAt(stored) <= removedAt(service, proposal);
+    const keeps = isAnonymous(mount) || (isOlder && sees(stored.spec));
     return sees(spec) && !proposal.isOrphan(spec) && !(isReplaced && keeps);
   };
   if (!stays && proposal.findSpecs(listSources, storageOf(mount)).some(inherits)) return undefined;

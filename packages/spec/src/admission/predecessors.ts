@@ -108,7 +108,7 @@ export function createdAt({ meta }: Service): number {
   return meta.createdAt ? toMs(meta.createdAt) : 0;
 }
 
-function removedAt({ id, meta }: Service, { state }: Proposal): number {
+export function removedAt({ id, meta }: Service, { state }: Proposal): number {
   return meta.updatedAt && !state.get("service", id) ? toMs(meta.updatedAt) : Infinity;
 }
 
