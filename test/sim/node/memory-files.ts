@@ -52,6 +52,8 @@ export class MemoryFiles {
   readonly own = new FileSystem(0xef53);
   /** By mount point. */
   readonly mounts = new Map<string, Share>();
+  /** The paths on a share whose FUSE process has died. */
+  readonly deadPaths = new Set<string>();
   readonly #now: () => number;
 
   constructor(now: () => number) {
@@ -74,6 +76,7 @@ export class MemoryFiles {
   }
 
   get(path: string): Entry {
+    if (this.deadPaths.has(path)) fail("ENOTCONN", path);
     return this.find(path) ?? fail("ENOENT", path);
   }
 

@@ -130,10 +130,6 @@ export class SimulatedNode implements MemoryHost {
     return this.#containers.imageVolumes;
   }
 
-  get deadPaths(): Set<string> {
-    return this.#containers.deadPaths;
-  }
-
   get imageEnv(): Map<string, readonly string[]> {
     return this.#containers.imageEnv;
   }
@@ -295,8 +291,14 @@ export class SimulatedNode implements MemoryHost {
     this.#files.mounts.set(path, share);
   }
 
-  unmount(path: string): void {
+  unmount(path: string): Share | undefined {
+    const share = this.#files.mounts.get(path);
     this.#files.mounts.delete(path);
+    return share;
+  }
+
+  get deadPaths(): Set<string> {
+    return this.#files.deadPaths;
   }
 
   /** swarmd crashes and starts again. For a power loss, also let the agent lose its tasks. */

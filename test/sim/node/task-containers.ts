@@ -39,8 +39,6 @@ export class TaskContainers {
   readonly imageVolumes = new Map<string, readonly string[]>();
   /** By image, the variables that its ENV instructions set. */
   readonly imageEnv = new Map<string, readonly string[]>();
-  /** The sources whose FUSE process has died. */
-  readonly deadPaths = new Set<string>();
   /** Whether a container stays until its task is removed. By default it is pruned at once, which is the harder case. */
   keepsExited = false;
   stopped: (task: Task) => Promise<void> = async () => undefined;
@@ -132,7 +130,7 @@ export class TaskContainers {
     const { name, options } = volumeOptions?.driverConfig ?? {};
     if (type !== "BIND") {
       this.#engine.add(source, { Driver: name || "local", Options: options ?? null });
-    } else if (this.deadPaths.has(source)) {
+    } else if (this.#files.deadPaths.has(source)) {
       const why = `stat ${source}: transport endpoint is not connected`;
       throw new ExecutorError("rejected", `invalid mount config for type "bind": ${why}`);
     } else if (this.#files.find(source) === undefined) {

@@ -281,3 +281,35 @@ test("a replica leaves a node whose share has died", async () => {
   await world.crash();
   expect(hostsOf(world)).toEqual([host === "h1" ? "h2" : "h1"]);
 });
+
+test("a new replica takes no empty export while a node cannot read the path", async () => {
+  const world = await startWithOtherExport({});
+  const { deadPaths } = world.hosts[0].node;
+  deadPaths.add(path);
+  await submit(world, { db: writer({ labels }) });
+  expect(hostsOf(world)).toEqual([]);
+  deadPaths.clear();
+  await world.wait(20_000);
+  expect(world.read()).toEqual([{ photo: "1" }]);
+});
+
+test("a replica fails over once a node has mounted its export", async () => {
+  const world = await startWithOtherExport({ other: "1" }, true);
+  const [first, { node }] = world.hosts;
+  await world.do("power-off h1");
+  const share = first.node.unmount("/mnt/share");
+  await world.wait(90_000);
+  expect(hostsOf(world)).toEqual([]);
+  node.unmount("/mnt/share");
+  node.mount("/mnt/share", share);
+  await world.wait(30_000);
+  expect(world.read()).toEqual([{ photo: "1" }]);
+});
+
+test("a drain's plan does not say that a protected replica leaves its share's files", async () => {
+  const world = await start();
+  await submit(world, { db: writer({ labels }) });
+  const plan = await world.ctl(`node drain ${hostsOf(world)[0]} --dry-run`);
+  expect(plan).toContain("shop_db");
+  expect(plan).not.toContain("without the data");
+});

@@ -145,7 +145,11 @@ export function findMissingFiles(
       return node ? { ...answer, node } : [];
     });
     const eligible = answered.filter(({ node }) => proposal.eligibleNodes(after).has(node));
-    const [meant] = listMeantExports(proposal.state, hostPathOf(mount), eligible);
+    const [meant] = listMeantExports(
+      proposal.state,
+      { path: hostPathOf(mount), service: name },
+      eligible,
+    );
     const isLacking = ({ exportPath = meant, files }: PathAnswer): boolean =>
       files !== (isShare ? "shared" : "local") || (meant !== undefined && exportPath !== meant);
     // A label can make any node eligible, and no record would then tell of the share.

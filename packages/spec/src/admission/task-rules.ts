@@ -4,6 +4,7 @@
 import type { Finding, Node, PlannedTask, Service } from "@swarmkit/proto/types";
 import { bindingsOf } from "../local-data/bindings.ts";
 import { isOnNode } from "../local-data/current-copies.ts";
+import { isOnShare } from "../local-data/directories.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isWritableBind, localVolumesOf } from "../local-data/local-volumes.ts";
 import { protectsData } from "../local-data/protection.ts";
@@ -99,7 +100,14 @@ function findLeft(service: Service, step: PlannedTask, proposal: Proposal): read
     return describe(`volume ${name}`, host);
   });
   const binds = action === "MOVE" ? (task.container?.mounts ?? []).filter(isWritableBind) : [];
-  return [...volumes, ...binds.map(({ source }) => describe(`bind mount ${source}`, fromNode))];
+  // A node without the share rejects a protected task, so that one never starts without those files.
+  const shares = protectsData(proposal.state, service.spec)
+    ? bindingsOf(proposal.state, slotOfService(service, slot)).filter((it) =>
+        isOnShare(it.directory),
+      )
+    : [];
+  const left = binds.filter(({ source }) => !shares.some(({ name }) => name === source));
+  return [...volumes, ...left.map(({ source }) => describe(`bind mount ${source}`, fromNode))];
 }
 
 /** A change of the service itself is a risk, and a drain is expected to stop the task. */

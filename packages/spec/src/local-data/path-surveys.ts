@@ -34,7 +34,7 @@ import {
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
 import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./path-peers.ts";
-import { findLastAttempt, findLastMissingBind } from "./places.ts";
+import { findLastMissingBind } from "./places.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -55,8 +55,8 @@ export interface PathSurvey {
   readonly local: readonly string[];
   readonly shared: readonly string[];
   readonly empty: readonly string[];
-  /** Whether the shared ones have different exports with files. Otherwise, a node with another export counts as empty. */
-  readonly hasRivalShares: boolean;
+  /** How many different exports with files the shared ones have. A node with an export that the path cannot mean is empty. */
+  readonly exportCount: number;
   /** Set only while tasks wait, so that each placement gets new answers. */
   readonly isCurrent: boolean;
   /** The node that the user has chosen for the tasks that wait. */
@@ -69,7 +69,7 @@ export const noSurvey: PathSurvey = {
   local: [],
   shared: [],
   empty: [],
-  hasRivalShares: false,
+  exportCount: 0,
   isCurrent: false,
   chosenId: "",
 };
@@ -187,12 +187,8 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const among = (ids: readonly string[]): string[] =>
     [...new Set(ids)].filter((id) => eligible.has(id));
   const [local, shared] = [among(survey.local), among(survey.shared)];
-  // A node whose share has died cannot answer, and so keeps its last answer.
-  if (mayLeaveShare(binding))
-    return {
-      nodeIds: orAny(omit(shared, [findLastAttempt(state, task)?.nodeId ?? ""])) ?? orAny(shared),
-    };
-  if (survey.hasRivalShares && binding.isWritable) return doubtRivals(open, shared);
+  if (mayLeaveShare(binding)) return { nodeIds: orAny(shared) };
+  if (survey.exportCount > 1 && binding.isWritable) return doubtRivals(open, shared);
   const found = [...local, ...shared];
   // A global service's hook may use any node's files.
   const isPerNode =
@@ -221,11 +217,13 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
     return { nodeIds: keepClosest(withFiles, users, task, binding) };
   const isWritten = binding.isWritable || (!isPerNode && listPathPeers(state, binding).length > 0);
   const havingIds = among([...found, ...withFiles]);
-  if (isWritten && (local.length > 0 || survey.hasRivalShares) && havingIds.length > 1)
+  if (isWritten && (local.length > 0 || survey.exportCount > 1) && havingIds.length > 1)
     return doubtRivals(open, havingIds);
   const nodeIds = orAny(found) ?? orAny(writerIds) ?? orAny(among(users.map((it) => it.nodeId)));
   const removed = isPerNode || havingIds.length > 0 ? [] : listRemovedHosts(state, task, open);
-  const silent = [...removed, ...(nodeIds ? [] : nameNodes(open, listSilent(state, task, open)))];
+  const isFirst = users.length === 0 && local.length === 0 && binding.directory === undefined;
+  const silentIds = nodeIds ? (isFirst ? listUnreadable(open) : []) : listSilent(state, task, open);
+  const silent = [...removed, ...nameNodes(open, silentIds)];
   if (silent.length === 0) return { nodeIds };
   const why = `no node has reported files there, but ${nameSome(silent)} ${silentNodesDoubt}`;
   return { doubt: formatDoubt(survey.path, why) };
@@ -376,6 +374,16 @@ function listSilent(
   return omit(
     asked.map(({ id }) => id),
     survey.empty,
+  );
+}
+
+/** An empty share may be another export than that of a node which is up, but cannot read the path. */
+function listUnreadable({ nodes, survey }: OpenPath): readonly string[] {
+  if (survey.exportCount > 0) return [];
+  const asked = nodes.filter((it) => it.status.state === "READY" && hasFeature(it, "host-paths"));
+  return omit(
+    asked.map(({ id }) => id),
+    [...survey.empty, ...survey.shared],
   );
 }
 

@@ -1,6 +1,6 @@
 // Decides, for each source of evidence, on which node a task's data is and whether the task must wait for that node.
 
-import type { Mount, Node, Service, Task } from "@swarmkit/proto/types";
+import type { Mount, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isNodeInvalid, isNodeLost, takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
@@ -192,20 +192,16 @@ function hasMissedDirectory(state: SwarmState, user: VolumeUser): boolean {
 }
 
 /** Returns the mount for which a node has rejected the slot's last attempt. */
-export function findLastMissingBind(state: SwarmState, user: VolumeUser): Mount | undefined {
-  const last = findLastAttempt(state, user);
-  return last && findMissingBind(last);
-}
-
-export function findLastAttempt(
+export function findLastMissingBind(
   state: SwarmState,
   { serviceId, slot }: VolumeUser,
-): Task | undefined {
+): Mount | undefined {
   const tasks = state.find("task", { by: "slot", serviceId, slot });
-  return tasks
+  const last = tasks
     .filter((it) => isTerminal(it.status.state))
     .sort((left, right) => newestFirst(right, left))
     .at(-1);
+  return last && findMissingBind(last);
 }
 
 /** Stands in for the data that has no record of its own. */

@@ -96,7 +96,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /bind source path is not on its export/,
-    "mount the export with the files on the task's node, by the same server address; to continue on the node's export instead, run 'swarmctl volume choose PATH --node NODE'",
+    "mount the export with the files on the task's node, by the same server address; to continue without those files, on the node's own export, run 'swarmctl volume choose PATH --node NODE --force'",
   ],
   [
     /bind source path is not the file/,

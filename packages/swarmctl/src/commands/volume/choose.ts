@@ -65,17 +65,17 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
       isCandidate &&
       flags.force !== true &&
       (await findDoubtfulChoice(context, { name: volume, node }));
+    const shares = kind === "path" ? await listShares(context, volume) : [];
     if (doubt) {
       const copy =
         kind === "path"
-          ? "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'"
+          ? adviseOnCopy(shares, inspection?.exportPath)
           : await adviseOnTransfer(context, volume);
       const first = doubt.cause === "unreachable" ? "bring that node back if you can" : copy;
       const remedy = `${first}; to continue with the chosen copy as it is, add --force`;
       throw new CliError("failed", { what, why: doubt.why, remedy });
     }
     const request = { name: volume, nodeId: node.id, contents, force: flags.force === true };
-    const shares = kind === "path" ? await listShares(context, volume) : [];
     // A host that has the chosen node's share keeps the live files, so nothing is discarded there.
     const sharing = shares.filter((it) => hasSameShare(it, inspection)).map((it) => it.hostname);
     const choice = await requestWithConsent(context, "ChooseCopy", request, what);
@@ -118,6 +118,14 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
 
 function listShares({ client }: CommandContext, path: string): Promise<readonly DirectoryRecord[]> {
   return readLocalData(client, (state) => listDirectories(state, path).filter(isOnShare));
+}
+
+/** Another export may have another application's files, which an exact copy would delete. */
+function adviseOnCopy(shares: readonly DirectoryRecord[], found: string | undefined): string {
+  const used = shares.find((it) => it.exportPath && it.exportPath !== found)?.exportPath;
+  return found && used
+    ? `the node has ${found} there, whereas the data is on ${used}, so mount that instead`
+    : "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'";
 }
 
 /** Only a replica can be moved. */

@@ -95,20 +95,7 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     const { now, store } = world;
     const key = toSurveyKey(survey);
     const old = findRecord(store, surveyRecords, key) ?? survey;
-    // A removed node's files are remembered until another node has some.
-    const isMissed = [...answers.values()].every((it) => classify(it) === "empty");
-    const stands = (id: string, kind: Answer): boolean =>
-      store.get("node", id) ? !answers.has(id) : kind === "local" && isMissed;
-    const exports = listMeantExports(store, survey.path, [...answers.values()]);
-    const judge = (it: VolumeInspection): Answer =>
-      it.exportPath && !exports.includes(it.exportPath) ? "empty" : classify(it);
-    const list = (kind: Answer): readonly string[] =>
-      [
-        ...old[kind].filter((id) => stands(id, kind)),
-        ...[...answers].flatMap(([id, it]) => (judge(it) === kind ? id : [])),
-      ].sort();
-    const lists = { local: list("local"), shared: list("shared"), empty: list("empty") };
-    const found = { ...lists, hasRivalShares: exports.length > 1, isCurrent: true };
+    const found = { ...mergeAnswers(store, old, answers), isCurrent: true };
     store.update((tx) => putRecord(tx, surveyRecords, key, { ...old, ...found }));
     this.#dueAt.set(key, now + repeatMs);
     return this.tick(world);
@@ -129,6 +116,34 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     }
     return jobs;
   }
+}
+
+function mergeAnswers(
+  store: Batch,
+  old: PathSurvey,
+  answers: SurveyAnswers,
+): Pick<PathSurvey, Answer | "exportCount"> {
+  const all = [...answers.values()];
+  const exports = listMeantExports(store, old, all);
+  const judge = (it: VolumeInspection): Answer =>
+    it.exportPath && !exports.includes(it.exportPath) ? "empty" : classify(it);
+  const shared = all.filter((it) => judge(it) === "shared");
+  const stands = (id: string, kind: Answer): boolean => {
+    // A removed node's files are remembered until another node has some.
+    if (!store.get("node", id))
+      return kind === "local" && all.every((it) => classify(it) === "empty");
+    // A node whose share has died cannot answer, and would reject the task again and again.
+    return !answers.has(id) && (kind !== "shared" || shared.length === 0);
+  };
+  const list = (kind: Answer): readonly string[] =>
+    [
+      ...old[kind].filter((id) => stands(id, kind)),
+      ...[...answers].flatMap(([id, it]) => (judge(it) === kind ? id : [])),
+    ].sort();
+  const exportCount = new Set(
+    shared.flatMap((it) => (it.hasFiles ? (it.exportPath ?? exports[0] ?? "") : [])),
+  ).size;
+  return { local: list("local"), shared: list("shared"), empty: list("empty"), exportCount };
 }
 
 type Answer = "local" | "shared" | "empty";
