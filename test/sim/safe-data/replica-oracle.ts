@@ -307,11 +307,13 @@ export class ReplicaOracle {
     const { mounts, ...owner } = container;
     for (const mount of mounts) {
       const writes = this.#disks.read(owner.host, mount.location);
-      const globalHosts = this.sights
+      const before = this.#sights.get(keyOf({ ...owner, ...mount }));
+      const writingHosts = this.sights
         .filter((it) => it.isGlobal && it.isWritable && it.source === mount.source)
         .map(({ host }) => host);
+      const knownHosts = before?.source === mount.source ? before.globalHosts : [];
+      const globalHosts = [...new Set([...writingHosts, ...knownHosts])];
       const sight = { ...owner, ...mount, writes, globalHosts };
-      const before = this.#sights.get(keyOf(sight));
       // The user may replace files that no replica writes to, as with a site's build, and any host's will do. A constraint chooses a reader's.
       const isInput =
         before &&

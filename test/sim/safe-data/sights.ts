@@ -40,7 +40,7 @@ export interface Container {
 /** What a replica has last seen at one of its paths. */
 export interface Sight extends Omit<Container, "mounts">, Readonly<Mounted> {
   readonly writes: readonly string[];
-  /** Where global tasks were writing to the source at the time. */
+  /** Where global tasks have written to the source while the replica has had it. */
   readonly globalHosts: readonly string[];
 }
 
