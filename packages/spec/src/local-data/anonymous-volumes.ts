@@ -78,7 +78,11 @@ export function findTakeoverObstacle(
   if (!isLocalVolume(mount) || mount.readonly || volume === undefined || !isWhole(mount))
     return "only a whole, writable local volume without driver options can get the files";
   if (isGlobal(spec) && volume.isPerSlot) return "a global service has no slots";
-  if ((spec.replicated?.replicas ?? 1) > 1 && !volume.isPerSlot)
+  // A stopped service returns with any of the replicas that have kept files.
+  const { replicas = 1 } = spec.replicated ?? {};
+  const count =
+    replicas || listSlotRecords(state, name).filter((it) => it.keptPaths?.length).length;
+  if (count > 1 && !volume.isPerSlot)
     return "each replica has its own files, so the volume's name must contain {{.Task.Slot}}";
   if (listSlotCopies(state, spec, mount).length > 0)
     return `volume ${mount.source} already has other data, on which the service would start`;
