@@ -209,6 +209,16 @@ test.each([
     "wait 1; safe; file accept db /a=/srv/files/sub /b=/srv/photos:ro method=dump; file accept web /a=own /c=/srv/photos; file yes db rename=store; file yes store rename=db; file no db hook=ok image=store; ctl yes stack rm shop; deploy accept",
   ],
   [
+    "a reader stays with the files that it has written since a silent node's last answer",
+    2150591,
+    "wait 1; flush; files h3 /srv/files; flags accept solo /c=/srv/files; safe; ctl accept service move solo.1 h3 ; after 1 new-leader; flags yes solo /c=/srv/files:ro",
+  ],
+  [
+    "one named volume takes no stopped replicas' separate files without consent",
+    2160276,
+    "wait 1; safe; flush; file accept db /c=/srv/files/sub replicas=2 host=h2; file accept db /a=anonymous; ctl accept node update h2 --availability pause; file accept db replicas=0; file no db /a=own; writing file accept db replicas=2; writing grpc db /b=anonymous",
+  ],
+  [
     "a restore of three replicas' dumps ends after its command has timed out",
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",

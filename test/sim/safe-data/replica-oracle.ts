@@ -98,7 +98,9 @@ export class ReplicaOracle {
     for (const [key, sight] of this.#sights) {
       if (sight.replica !== replica) continue;
       const mount = container.mounts.find(({ path }) => path === sight.path);
-      if (mount?.source === sight.source) continue;
+      // A new service that reads a removed global one's volume continues none of its tasks.
+      const isOther = sight.isGlobal && !container.isGlobal && sight.serviceId !== serviceId;
+      if (mount?.source === sight.source && !(isOther && !mount.isWritable)) continue;
       // The user is free to choose the mounts of a new service, and the read-only ones of any.
       const isFree = sight.serviceId !== serviceId || !sight.isWritable;
       if (!isFree && mount !== undefined) continue;

@@ -5,12 +5,14 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
   awaitsPaths,
+  listDirectories,
   listMeantExports,
   listOpenPaths,
   type PathSurvey,
   surveyRecords,
   toSurveyKey,
 } from "@swarmkit/spec/data-model";
+import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { earliest, type Millis } from "../lib/time.ts";
@@ -128,10 +130,17 @@ function mergeAnswers(
   const judge = (it: VolumeInspection): Answer =>
     it.exportPath && !exports.includes(it.exportPath) ? "empty" : classify(it);
   const shared = all.filter((it) => judge(it) === "shared");
+  const filledIds = new Set(
+    listDirectories(store, old.path)
+      .filter(isOnOwnDisk)
+      .map(({ nodeId }) => nodeId),
+  );
   const stands = (id: string, kind: Answer): boolean => {
     // A removed node's files are remembered until another node has some.
     if (!store.get("node", id))
       return kind === "local" && all.every((it) => classify(it) === "empty");
+    // A task may have written there since.
+    if (kind === "empty" && filledIds.has(id)) return false;
     // A node whose share has died cannot answer, and would reject the task again and again.
     return !answers.has(id) && (kind !== "shared" || shared.length === 0);
   };
