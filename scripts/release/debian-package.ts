@@ -124,7 +124,7 @@ Version: ${version}
 Architecture: ${architecture}
 Maintainer: SwarmKit in TypeScript
 Installed-Size: ${kibibytes}
-Depends: libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 8)
+Depends: libatomic1, libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 8)
 Recommends: conntrack, iproute2, nftables, openssh-client, procps, restic, rsync, wireguard-tools
 Suggests: docker.io | docker-ce
 Section: admin

@@ -6,6 +6,7 @@ import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { compress } from "../../scripts/release/compress.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
+import { removeLibatomic } from "../lib/hosts/package-source.ts";
 import { makeSmallPackage, readSmallTree } from "../lib/hosts/small-release.ts";
 
 const isPossible = await hasDebianHostsFor("joining through cloud-init", "cloud-init");
@@ -68,6 +69,7 @@ async function startLab(): Promise<void> {
     ),
   };
   hosts = await DebianHosts.start(["manager", "one", "two", "three"], "cloud-init");
+  for (const name of ["one", "two"]) await removeLibatomic(hosts.host(name));
   const manager = hosts.host("manager");
   for (const kind of ["deb", "archive"] as const) {
     writeFileSync(manager.pathOf(`/srv/${kind}${awkward}`), packages[kind]);

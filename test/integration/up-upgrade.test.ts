@@ -21,7 +21,7 @@ import { startWriter } from "../lib/apps/steady-writer.ts";
 import { installEngine, installLargeImage, installRsync } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
-import { offerRestic } from "../lib/hosts/restic-source.ts";
+import { offerRestic, removeLibatomic } from "../lib/hosts/package-source.ts";
 
 const releases = [
   { version: "0.4.0", commit: "1fc9b518" },
@@ -83,6 +83,9 @@ describe.runIf(isPossible).each(releases)(`${title}: $version`, { timeout: 600_0
     // Outlasts the time that the last leader gives nodes to reconnect.
     await awaitRuns(3).finally(stopClients);
     expect(upgrade.status, upgrade.stderr).toBe(0);
+    expect(upgrade.stderr.match(/\S+: installed libatomic$/gm)).toEqual([
+      "host-3: installed libatomic",
+    ]);
     expect(upgrade.stderr.match(/: upgraded$/gm)).toHaveLength(names.length);
     expect(await listContainers()).toEqual(containers);
   });
@@ -181,6 +184,7 @@ async function prepareHosts(): Promise<void> {
     await installRsync(host);
     await offerRestic(host);
     await host.run("dpkg", "--install", "/srv/packages/restic.deb");
+    if (name === "host-3") await removeLibatomic(host);
     await ensureTestImage(host.pathOf("/run/docker.sock"), "swarmkit-test:2");
     await installLargeImage(host, traefik);
     if (databaseHosts.includes(name)) await installLargeImage(host, postgres);

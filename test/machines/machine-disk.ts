@@ -8,6 +8,7 @@ import type { MachineKind } from "./kinds.ts";
 
 const suite = "trixie";
 const packages = [
+  "libatomic1",
   ...[
     "systemd-sysv",
     "udev",

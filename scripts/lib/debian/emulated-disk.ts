@@ -26,6 +26,7 @@ const suite = "bookworm";
 const firstPath = "usr/local/sbin/first";
 const packages = [
   "kmod",
+  "libatomic1",
   "procps",
   "docker.io",
   "iproute2",

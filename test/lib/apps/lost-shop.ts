@@ -10,7 +10,7 @@ import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts"
 import { installEngine, installLargeImage } from "../hosts/debian-engine-host.ts";
 import type { DebianHost } from "../hosts/debian-host.ts";
 import type { Operator } from "../hosts/operator.ts";
-import { offerRestic } from "../hosts/restic-source.ts";
+import { offerRestic } from "../hosts/package-source.ts";
 import type { Pebble } from "./pebble.ts";
 import { readTutorialStep } from "./shop-tutorial.ts";
 

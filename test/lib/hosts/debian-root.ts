@@ -10,6 +10,7 @@ const suite = "bookworm";
 const packages = [
   ...["systemd", "systemd-sysv", "dbus", "openssh-server", "sudo", "ca-certificates", "kmod"],
   ...["iproute2", "nftables", "iptables", "conntrack", "procps", "iputils-ping", "wireguard-tools"],
+  "libatomic1",
 ];
 const timeoutMs = 20 * 60_000;
 

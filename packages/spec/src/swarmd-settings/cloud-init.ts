@@ -54,6 +54,10 @@ export function findHostSetupFault(setup: HostSetup): string | undefined {
   return findSettingsConflict(values);
 }
 
+/** A shell test for the library that Node.js needs and minimal systems omit. It fails if it cannot tell. */
+export const lacksLibatomicTest =
+  "{ ldconfig -p >/dev/null && ! ldconfig -p | grep -qF libatomic.so.1; }";
+
 const installScript = `fail() { echo "swarmkit: $*" >&2; exit 1; }
 umask 022
 directory=$(mktemp -d)
@@ -69,6 +73,16 @@ else
 fi || fail "cannot download the package: check that this host can reach the package URL"
 actual=$(sha256sum <"$file" | cut -c 1-64)
 [ "$actual" = "$sha256" ] || fail "the package was not installed: its SHA-256 is $actual, not $sha256"
+if ${lacksLibatomicTest}; then
+  if command -v apt-get >/dev/null; then
+    apt-get update || true
+    DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install --yes libatomic1
+  elif command -v zypper >/dev/null; then
+    zypper --non-interactive install libatomic1
+  else
+    dnf install --assumeyes libatomic
+  fi || fail "cannot install libatomic, which Node.js needs: add it to the image"
+fi
 if [ "$(head -c 7 "$file" | tr -cd a-z)" = arch ]; then
   mv "$file" "$file.deb"
   DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install --yes \\

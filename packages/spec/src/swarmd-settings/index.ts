@@ -1,5 +1,10 @@
 // swarmd's settings file, which swarmd reads and `swarmctl up` writes.
-export { findHostSetupFault, formatCloudInit, type HostSetup } from "./cloud-init.ts";
+export {
+  findHostSetupFault,
+  formatCloudInit,
+  type HostSetup,
+  lacksLibatomicTest,
+} from "./cloud-init.ts";
 export {
   findSettingsConflict,
   findValueFault,

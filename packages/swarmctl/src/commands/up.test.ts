@@ -252,6 +252,22 @@ test.each<readonly [string, Readonly<Record<string, string>>, string]>([
   expect(exitCode).toBe(1);
 });
 
+test("a host that cannot get libatomic is left without swarmd", async () => {
+  const fresh = freshHosts({ "up-lacks-libatomic": "yes" });
+  const scripts = [];
+  const run: HostAccess["run"] = async (target, step) => {
+    scripts.push(step.script);
+    if (!step.script.includes("package=libatomic")) return await fresh.run(target, step);
+    return { exitCode: 1, output: "", errors: "E: Unable to locate package libatomic1\n" };
+  };
+  const hosts = { ...fresh, run };
+  const plan = await runSwarmctl("up h1 --package p --dry-run", { hosts });
+  expect(plan.stdout).toContain("install libatomic");
+  const { exitCode, stderr } = await runSwarmctl("up h1 --package p", { hosts });
+  expect(stderr).toContain("h1: cannot install libatomic, which Node.js needs: E: Unable");
+  expect([exitCode, scripts.filter((script) => script.includes("tar -x"))]).toEqual([1, []]);
+});
+
 describe("a demotion", () => {
   test("requires a remaining manager", async () => {
     const hosts = new FakeSwarmHosts(3, 0).access;

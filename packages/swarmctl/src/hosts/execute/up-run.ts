@@ -7,10 +7,10 @@ import type { Release } from "../../operations/command/host-access.ts";
 import { readFactLines } from "../facts/fact-lines.ts";
 import { findVersion } from "../facts/host-facts.ts";
 import type { Role } from "../up/desired-host.ts";
+import { packageStep } from "../up/package-step.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
-import type { ReleasePlan } from "../up/plan-release.ts";
+import { needsLibatomic, type ReleasePlan } from "../up/plan-release.ts";
 import { orderRestarts } from "../up/restart-order.ts";
-import { packageStep } from "../up/restic-step.ts";
 import { checkReleaseStep } from "../up/restore.ts";
 import {
   formatJoinSettings,
@@ -105,6 +105,11 @@ export class UpRun {
   async #prepare(plan: HostPlan): Promise<void> {
     const { host, installs, starts } = plan;
     const { progress } = this.#runner;
+    if (needsLibatomic(plan, this.#options.releases.get(plan))) {
+      const step = packageStep("libatomic", { isRequired: true });
+      await this.#runner.run(host.wanted, "install libatomic, which Node.js needs", step);
+      progress.say(host.wanted.name, "installed libatomic");
+    }
     if (installs) {
       const release = this.#releaseOf(plan);
       if (release.format === "deb" && host.isDpkgLocked) {

@@ -4,7 +4,7 @@ import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { toPrintable } from "../../format/printable.ts";
 import { formatTable } from "../../format/table.ts";
 import { type HostPlan, isDone, type UpPlan } from "./plan.ts";
-import type { ReleasePlan } from "./plan-release.ts";
+import { needsLibatomic, type ReleasePlan } from "./plan-release.ts";
 import { maskSecrets, toJoinAddress } from "./settings-file.ts";
 import { formatVersionChange, isDowngrade } from "./versions.ts";
 
@@ -71,6 +71,7 @@ function describeSteps(
 ): readonly string[] {
   const upgrade = describeUpgrade(release);
   const names = [
+    needsLibatomic(plan, release) ? "libatomic" : [],
     plan.installsRestic ? "restic" : [],
     plan.installsKeepalived ? "keepalived" : [],
   ].flat();

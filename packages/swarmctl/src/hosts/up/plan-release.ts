@@ -59,6 +59,11 @@ export function planRelease(plan: HostPlan, input: ReleaseInput): ReleasePlan {
   return { action, offered, before, after: installed, hint: undefined };
 }
 
+/** Whether the host needs libatomic before it gets new files, whose Node.js cannot start without it. */
+export function needsLibatomic({ host }: HostPlan, release: ReleasePlan | undefined): boolean {
+  return host.lacksLibatomic && (release?.action === "install" || release?.action === "replace");
+}
+
 /** Given both formats, a host keeps the way in which it was installed. */
 function choosePackage(
   { facts }: SurveyedHost,

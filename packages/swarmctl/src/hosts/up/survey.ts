@@ -1,5 +1,6 @@
 // What `up` must know about a host before changing it: the general host facts, and how far an earlier run got.
 import { formatShellLine } from "@swarmkit/spec/parse";
+import { lacksLibatomicTest } from "@swarmkit/spec/swarmd-settings";
 import { decodeText } from "../../base/parse/decode-text.ts";
 import type { ReleaseFiles } from "../../operations/command/host-access.ts";
 import { type FindLines, readFactLines } from "../facts/fact-lines.ts";
@@ -54,6 +55,7 @@ directory=$(find_setting state-dir)
 report_file up-executor "\${directory:-/var/lib/swarmd}/worker/executor"
 grep -F '"${kitFile}"' "\${directory:-/var/lib/swarmd}/restore.json" | report_lines up-restore
 has restic && ! ${oldResticTest} || report up-lacks-restic yes
+${lacksLibatomicTest} && report up-lacks-libatomic yes
 has keepalived || report up-lacks-keepalived yes
 grep -q ENCRYPTED "\${directory:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
@@ -112,6 +114,7 @@ export interface SurveyedHost {
   /** For example `glibc 2.36`, or the path of musl's loader. Empty if unknown. */
   readonly libc: string;
   readonly isDpkgLocked: boolean;
+  readonly lacksLibatomic: boolean;
   readonly lacksRestic: boolean;
   readonly lacksKeepalived: boolean;
   readonly supportsKits: boolean;
@@ -158,6 +161,7 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     missingUnpackers: all("up-missing"),
     libc: all("up-libc")[0] ?? "",
     isDpkgLocked: has("up-dpkg-locked"),
+    lacksLibatomic: has("up-lacks-libatomic"),
     lacksRestic: has("up-lacks-restic"),
     lacksKeepalived: has("up-lacks-keepalived"),
     supportsKits: has("up-supports-kits"),

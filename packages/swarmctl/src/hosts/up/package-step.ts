@@ -1,4 +1,4 @@
-// Installs the programs that a manager needs for backups and for the floating IP, with the host's package manager.
+// Installs the library that Node.js needs, and the programs for backups and the floating IP, with the host's package manager.
 
 import { epelNote, oldResticTest } from "../facts/installation-script.ts";
 import { takeLockScript } from "./host-files.ts";
@@ -17,6 +17,7 @@ elif command -v zypper >/dev/null; then refresh="zypper --non-interactive refres
 elif command -v pacman >/dev/null; then refresh="pacman -Sw --noconfirm $package" install="pacman -S --noconfirm"
 else fail "the host has no known package manager"
 fi
+case $package:$install in libatomic:apt-get* | libatomic:zypper*) package=libatomic1 ;; esac
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 timeout $seconds $refresh >/dev/null 2>&1 9>&- || [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
 answer=$($install $package 2>&1 9>&-) || case $package:$install in
@@ -28,7 +29,7 @@ if [ $package = restic ] && ${oldResticTest}; then fail "$(command -v restic) is
 
 /** Unless the package is required, the step gives up early on a host whose package sources do not respond. */
 export function packageStep(
-  name: "keepalived" | "restic",
+  name: "keepalived" | "libatomic" | "restic",
   { isRequired }: { readonly isRequired: boolean },
 ): Step {
   const seconds = isRequired ? 600 : 15;
