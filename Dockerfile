@@ -10,8 +10,8 @@
 # so the order of the stages matters. No stage up to that target may use RUN, because the local base
 # image has a shell but almost no commands. See docs/inside/decisions/0003-images-without-a-registry.md.
 
-# Any image that provides Node 24 as `node`, /usr/bin/env and /bin/sh.
-ARG BASE=node:24-bookworm-slim
+# Any image that provides Node 26 as `node`, /usr/bin/env and /bin/sh.
+ARG BASE=node:26-bookworm-slim
 
 FROM ${BASE} AS runtime
 # Holds the node's identity, the swarm state and the log. Reuse the volume to run the same node in a new container.
@@ -28,7 +28,7 @@ COPY packages/swarmd/dist/swarmd.cjs /usr/local/bin/swarmd
 COPY packages/swarmctl/dist/swarmctl.cjs /usr/local/bin/swarmctl
 COPY packages/swarmctl/dist/*.mjs /usr/local/bin/
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /source
 COPY . .
 RUN node scripts/bootstrap.mjs scripts/build.ts \

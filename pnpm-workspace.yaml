@@ -23,46 +23,46 @@ publicHoistPattern:
 
 # Exact versions, one place. Why each is here: docs/inside/decisions/0002-dependencies.md.
 catalog:
-  "@biomejs/biome": 2.6.8
+  "@biomejs/biome": 2.6.13
   "@grpc/grpc-js": 1.14.7
-  "@noble/ciphers": 2.4.0
-  "@tanstack/react-virtual": 3.15.4
+  "@noble/ciphers": 2.5.0
+  "@tanstack/react-virtual": 3.15.8
   "@types/dns-packet": 5.6.5
   "@types/dockerode": 4.0.2
-  "@types/node": 24.19.2
+  "@types/node": 26.6.13
   "@types/node-forge": 1.3.14
   "@types/oidc-provider": 9.16.1
-  "@types/react": 19.3.4
+  "@types/react": 19.3.5
   "@types/react-dom": 19.3.0
   "@types/ws": 8.18.2
   "@xterm/addon-fit": 0.11.0
   "@xterm/xterm": 6.0.0
   anser: 2.4.0
-  axe-core: 4.14.1
+  axe-core: 4.14.2
   commander: 15.1.0
-  croner: 11.2.0
+  croner: 11.2.3
   dns-packet: 5.6.1
   dockerode: 5.0.1
   esbuild: 0.28.2
-  fast-check: 4.10.2
+  fast-check: 4.11.1
   ink: 8.0.0
-  jose: 6.3.1
+  jose: 6.3.3
   long: 5.3.2
-  node-forge: 1.4.3
-  oidc-provider: 9.16.1
+  node-forge: 2.0.0
+  oidc-provider: 9.17.0
   openid-client: 6.9.1
   pino: 10.4.0
   playwright-core: 1.66.1
   prom-client: 15.1.3
   protobufjs: 8.8.1
-  re2js: 2.10.0
+  re2js: 2.14.0
   react: 19.3.1
   react-dom: 19.3.1
   sorted-btree: 2.1.0
-  string-width: 8.3.0
-  typescript: 7.0.2
+  string-width: 9.0.0
+  typescript: 7.1.2
   uplot: 1.6.32
-  vitest: 5.1.1
+  vitest: 5.1.2
   ws: 8.23.4
   yaml: 2.9.1
 

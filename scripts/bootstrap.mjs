@@ -1,5 +1,5 @@
 // Runs one of the project's TypeScript scripts on the pinned Node, after installing any missing tools and packages.
-// This file is plain JavaScript because it must run on the system's Node (20 or later).
+// This file is plain JavaScript so that a Node that is too old can run it and say so.
 import { spawn, spawnSync } from "node:child_process";
 import {
   existsSync,
@@ -21,7 +21,7 @@ const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const [script, ...scriptArguments] = process.argv.slice(2);
 
 const major = Number(process.versions.node.split(".")[0]);
-if (major < 20) fail(`Node ${process.versions.node} is too old: install Node 20 or later.`);
+if (major < 26) fail(`Node ${process.versions.node} is too old: install Node 26 or later.`);
 if (script === undefined) fail("usage: node scripts/bootstrap.mjs SCRIPT [ARGUMENT ...]");
 
 const environment = { ...process.env, PATH: `${bin}:${process.env.PATH ?? ""}` };

@@ -75,7 +75,7 @@ const partsBeside: Plugin = {
 };
 
 /** The major version of Node that the bundles target. */
-const nodeMajor = 24;
+const nodeMajor = 26;
 /** Placeholder for a program's digest, replaced after bundling. */
 const noDigest = "program's digest";
 

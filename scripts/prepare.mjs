@@ -1,5 +1,6 @@
 // Builds the package for this machine when npm packs the repository, as in `npm install --global git+https://...`. Does
-// nothing when dependencies are installed in a checkout. This file is plain JavaScript because it must run on Node 20.
+// nothing when dependencies are installed in a checkout. This file is plain JavaScript because Node strips no types
+// under node_modules, where npm may run it.
 import { spawnSync } from "node:child_process";
 import { lstatSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { join } from "node:path";

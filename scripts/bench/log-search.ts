@@ -57,7 +57,7 @@ export async function measureLogSearch(
 }
 
 function* generateLog(): Generator<string> {
-  for (let bytes = 0, number = 0; bytes < logBytes; ) {
+  for (let bytes = 0, number = 0; bytes < logBytes;) {
     const text = Array.from({ length: 1000 }, () => toLine(number++)).join("");
     bytes += text.length;
     yield text;

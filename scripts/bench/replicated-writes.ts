@@ -165,7 +165,7 @@ async function writeConcurrently(callers: readonly Control[]): Promise<Written> 
     let left = concurrentCalls;
     const runOne = async (number: number): Promise<void> => {
       const control = callers[number % callers.length];
-      for (; left > 0 && control !== undefined; ) {
+      for (; left > 0 && control !== undefined;) {
         left -= 1;
         await write(control);
       }

@@ -282,7 +282,7 @@ describe.runIf(isPossible)(title, () => {
       variable: 0,
       mounts: { "/left": choose(sources), "/right": choose(sources) },
     }));
-    for (let step = 0; step < stepCount; )
+    for (let step = 0; step < stepCount;)
       step = await compare(`s${seed}x${step}`, services, choose, step);
   });
 });

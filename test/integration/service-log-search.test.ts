@@ -190,7 +190,7 @@ describe.runIf(isPossible)(`${title} with faults`, () => {
     );
     const directory = dirname((await inspect("one", "flood")).LogPath);
     // These lines are eight times the limit, and what rotation keeps of them exceeds the archive.
-    for (let newest = 0; newest < 100_000; ) {
+    for (let newest = 0; newest < 100_000;) {
       const output = await ctl("service logs flood --raw --grep", "000 ");
       const numbers = (output.match(/^\d+/gm) ?? []).map(Number);
       expect(numbers).toEqual(numbers.map((_, index) => numbers[0] + index * 1000));

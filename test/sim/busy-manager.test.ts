@@ -82,7 +82,7 @@ class Crowd {
   }
 
   run(durationMs: number): void {
-    for (const end = this.now + durationMs; this.now < end; ) this.#step(this.#share);
+    for (const end = this.now + durationMs; this.now < end;) this.#step(this.#share);
   }
 
   #step(share: number): void {

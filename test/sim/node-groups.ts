@@ -179,7 +179,7 @@ export class NodeGroups {
   /** `skipsTime` shortens the wait for a drain's deadline. */
   #await(property: string, findTrouble: () => string | undefined, skipsTime = false): void {
     const { cluster, findManagerTrouble, world } = this.#options;
-    for (const untilMs = world.nowMs + settlingMsMax; ; ) {
+    for (const untilMs = world.nowMs + settlingMsMax; ;) {
       world.runUntil(world.nowMs + stepMs);
       const trouble = cluster.operator.isContent
         ? (findManagerTrouble() ?? findTrouble())

@@ -17,8 +17,7 @@ export interface ReadState {
  * - "queue-full": pendingReadsMax reads are already pending.
  */
 export type ReadIndexResult =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: "no-leader" | "queue-full" };
+  { readonly ok: true } | { readonly ok: false; readonly reason: "no-leader" | "queue-full" };
 
 /** Requests a read index for the local host. */
 export function readIndex(raft: Raft, context: Uint8Array): ReadIndexResult {

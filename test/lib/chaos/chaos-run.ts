@@ -124,7 +124,7 @@ export class ChaosRun {
     const deadline = performance.now() + afterwardsTimeoutMs;
     for (const [position, node] of this.#world.managers.entries()) {
       const client = { number: 100 + position, caller: this.#world.caller(node) };
-      for (let made = 0; made < changesAfterwards; ) {
+      for (let made = 0; made < changesAfterwards;) {
         const name = `after-${position}-${made}`;
         if ((await this.#history.create(client, name)) !== undefined) made += 1;
         if (performance.now() > deadline) throw new Error(`${node.name} takes no changes again`);

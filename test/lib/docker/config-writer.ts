@@ -35,7 +35,7 @@ export class ConfigWriter {
   }
 
   async #run(): Promise<void> {
-    for (let turn = 0; !this.#isStopping; ) {
+    for (let turn = 0; !this.#isStopping;) {
       const name = `write-${this.#written.length}`;
       const manager = this.managers[turn % this.managers.length];
       const isWritten = manager !== undefined && (await this.#write(manager, name));

@@ -33,9 +33,7 @@ export interface AgentStream {
 
 /** A message on a stream. Undefined marks the end of the stream. */
 export type StreamMessage =
-  | Extract<DispatcherEffect, { readonly message: object }>["message"]
-  | EndpointsMessage
-  | undefined;
+  Extract<DispatcherEffect, { readonly message: object }>["message"] | EndpointsMessage | undefined;
 
 export class DispatcherHost {
   readonly #manager: SimManager;

@@ -33,7 +33,7 @@ async function shrink(all: readonly string[], { problem, rule, seed }: Failure):
   const without = (pattern: string) => steps.map((it) => it.replace(new RegExp(pattern, "g"), ""));
   const { stepCount } = await new ReleaseWorld(seed).play(steps, rule);
   steps = steps.slice(0, stepCount);
-  for (let length = 0; length !== steps.length; ) {
+  for (let length = 0; length !== steps.length;) {
     length = steps.length;
     for (let index = length - 1; index >= 0; index -= 1) await attempt(steps.toSpliced(index, 1));
     const text = steps.join(" ");

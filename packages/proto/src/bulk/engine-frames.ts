@@ -16,7 +16,7 @@ export async function* splitFrames(
   let header = Buffer.alloc(0);
   let remaining = 0;
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (remaining > 0) {
         const bytes = chunk.subarray(at, at + remaining);
         yield { stream: header[0] === 2 ? "stderr" : "stdout", bytes };

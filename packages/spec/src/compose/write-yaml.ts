@@ -1,12 +1,7 @@
 // Writes plain data as YAML. The YAML library is ten times slower at this, which matters with hundreds of services.
 
 export type Plain =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Plain[]
-  | { readonly [key: string]: Plain };
+  string | number | boolean | null | readonly Plain[] | { readonly [key: string]: Plain };
 
 /** `encode` is applied to string values, but not to keys. */
 export function writeYaml(

@@ -54,7 +54,7 @@ export function followData(
 ): CurrentCopy | undefined {
   let last = data;
   // Markers come from the nodes, and could form a cycle.
-  for (const seen = new Set<CopyRecord>(); !seen.has(last); ) {
+  for (const seen = new Set<CopyRecord>(); !seen.has(last);) {
     seen.add(last);
     last = findChooser(copies, last.dataId) ?? last;
   }

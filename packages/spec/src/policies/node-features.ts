@@ -33,11 +33,7 @@ export const builtInFeatures = [
  * files, and `fencing` if it can kill a task without its engine.
  */
 export type NodeFeature =
-  | Permission
-  | (typeof builtInFeatures)[number]
-  | "fencing"
-  | "volume-markers"
-  | "host-paths";
+  Permission | (typeof builtInFeatures)[number] | "fencing" | "volume-markers" | "host-paths";
 
 export function featureLabel(feature: NodeFeature): string {
   return reportedLabels.feature + feature;

@@ -5,14 +5,7 @@ import { nodeName } from "../text/names.ts";
 
 /** A coarse task state, for choosing a color. A `failing` task is starting or running in a failing slot. */
 export type TaskPhase =
-  | "pending"
-  | "starting"
-  | "running"
-  | "failing"
-  | "stopping"
-  | "completed"
-  | "failed"
-  | "stopped";
+  "pending" | "starting" | "running" | "failing" | "stopping" | "completed" | "failed" | "stopped";
 
 /** Returns a task's display name: `web.2`, or `web` for a global service. */
 export function placeName({ serviceAnnotations, slot }: Task, isByNode: boolean): string {

@@ -18,8 +18,7 @@ export type Token =
 
 /** Literal text, or an action to evaluate. */
 export type Piece =
-  | { readonly text: string }
-  | { readonly tokens: readonly Token[]; readonly line: number };
+  { readonly text: string } | { readonly tokens: readonly Token[]; readonly line: number };
 
 // Only Go's whitespace characters: the text may contain raw bytes, some of which `\s` would also match.
 const open = /\{\{(?:-[ \t\r\n])?/g;

@@ -35,7 +35,7 @@ export function* parseHeaders(
   onEntry: (path: string, type: string, start: number, end: number) => void,
 ): Generator<[start: number, end: number], void, string> {
   let extended = new Map<string, string>();
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const header = yield [at, at + blockBytes];
     at += blockBytes;
     const field = (start: number, end: number): string => untilNul(header.slice(start, end));
@@ -61,7 +61,7 @@ function untilNul(text: string): string {
 }
 
 function* parsePaxRecords(text: string): Iterable<[string, string]> {
-  for (let rest = text; ; ) {
+  for (let rest = text; ;) {
     const [head, length, key = ""] = /^([1-9]\d*) ([^=]*)=/.exec(rest) ?? [];
     if (head === undefined) return;
     yield [key, rest.slice(head.length, Number(length) - 1)];

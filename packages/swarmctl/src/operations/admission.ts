@@ -71,7 +71,7 @@ export async function submit<Name extends AdmittedRpc>(
     return response;
   };
   // A refusal names only the first risk, and a promotion has no dry run that would name the others.
-  for (let risks = acceptedRisks; ; ) {
+  for (let risks = acceptedRisks; ;) {
     try {
       return await send(risks);
     } catch (error) {

@@ -20,7 +20,7 @@ function aPatience() {
   });
   /** Attempts that fail at once for so long. */
   const failFor = async (durationMs: number): Promise<void> => {
-    for (const endMs = clock.nowMs + durationMs; clock.nowMs < endMs; ) await retries.backOff(away);
+    for (const endMs = clock.nowMs + durationMs; clock.nowMs < endMs;) await retries.backOff(away);
   };
   return { retries, said, clock, failFor };
 }

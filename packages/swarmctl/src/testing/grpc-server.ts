@@ -56,7 +56,7 @@ export async function listenHttp2(
 ): Promise<TestServer> {
   const http2 = createHttp2Server();
   http2.on("sessionError", () => undefined);
-  http2.on("stream", (stream, headers) => {
+  http2.on("stream", (stream: ServerHttp2Stream, headers) => {
     stream.on("error", () => undefined);
     stream.resume();
     onStream(stream, headers);

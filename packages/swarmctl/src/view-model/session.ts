@@ -10,8 +10,7 @@ export interface Failure extends Reason {
 }
 
 export type Outcome<Value> =
-  | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly failure: Failure };
+  { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly failure: Failure };
 
 /** Changes to a set of names and values. The entries that it does not name are kept. */
 export interface Edits {

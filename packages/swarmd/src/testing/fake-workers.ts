@@ -11,12 +11,7 @@ import type { Participant } from "./component-harness.ts";
 
 /** How a task behaves on its node. A test may change this while the task runs. */
 export type Conduct =
-  | "runs"
-  | "completes"
-  | "fails"
-  | "never-prepares"
-  | "never-starts"
-  | "never-stops";
+  "runs" | "completes" | "fails" | "never-prepares" | "never-starts" | "never-stops";
 
 export interface FakeWorkersOptions {
   readonly conductOf?: (task: Task) => Conduct;

@@ -50,9 +50,7 @@ export function* parseYaml(source: Source, budget: Budget): Generator<Document.P
 }
 
 type ErrorSource =
-  | number
-  | readonly number[]
-  | { readonly offset: number; readonly source?: string };
+  number | readonly number[] | { readonly offset: number; readonly source?: string };
 
 /** Replaces the composer's private handler, which would keep every error and warning, each with a stack trace. */
 function createComposer(onFault: (fault: SyntaxFault) => void): Composer {

@@ -2,13 +2,7 @@
 
 /** Integers are `bigint`, to keep full precision. Numbers with a fraction or exponent are `number`. */
 export type JsonValue =
-  | string
-  | bigint
-  | number
-  | boolean
-  | null
-  | readonly JsonValue[]
-  | JsonObject;
+  string | bigint | number | boolean | null | readonly JsonValue[] | JsonObject;
 
 /** Has no prototype, so any key is safe to look up. */
 export interface JsonObject {

@@ -3,9 +3,7 @@ import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** The source of a container's credential spec. Exactly one is set. */
 export type WantedCredentialSpec =
-  | { readonly config: string }
-  | { readonly file: string }
-  | { readonly registry: string };
+  { readonly config: string } | { readonly file: string } | { readonly registry: string };
 
 /** Returns undefined for an empty value. */
 export function parseCredentialSpec(text: string): Parsed<WantedCredentialSpec | undefined> {

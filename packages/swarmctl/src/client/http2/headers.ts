@@ -52,7 +52,7 @@ export class HeaderDecoder {
   decode(block: Uint8Array): Headers {
     const headers = new Map<string, string>();
     let listBytes = 0;
-    for (let begin = 0; begin < block.length; ) {
+    for (let begin = 0; begin < block.length;) {
       const field = readHpackField(block, begin);
       begin = field.end;
       if (field.kind === "table-size") {

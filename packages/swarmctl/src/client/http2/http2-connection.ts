@@ -129,7 +129,7 @@ export class Http2Connection {
 
   /** Sends as much as flow control allows, round-robin with one frame per stream. */
   #send(): void {
-    for (let hasSent = true; hasSent; ) {
+    for (let hasSent = true; hasSent;) {
       hasSent = false;
       for (const stream of this.#streams.values()) {
         const piece = stream.outgoing.take(this.#outgoingBytes);

@@ -57,7 +57,7 @@ export async function readTar(
 /** Returns the members of an `ar` archive, the container format of Debian packages. */
 function readAr(bytes: Buffer): ReadonlyMap<string, Buffer> {
   const members = new Map<string, Buffer>();
-  for (let offset = arMagicBytes; offset < bytes.length; ) {
+  for (let offset = arMagicBytes; offset < bytes.length;) {
     const name = bytes.toString("latin1", offset, offset + 16).replace(/\/? *$/, "");
     const size = Number.parseInt(bytes.toString("latin1", offset + 48, offset + 58), 10);
     if (!(size >= 0)) break;

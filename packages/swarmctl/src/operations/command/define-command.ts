@@ -7,15 +7,7 @@ import type { CommandContext } from "./context.ts";
 
 /** The kind of object that an argument names. Completion lists these objects. */
 export type ObjectKind =
-  | "cluster"
-  | "config"
-  | "context"
-  | "network"
-  | "node"
-  | "secret"
-  | "service"
-  | "task"
-  | "volume";
+  "cluster" | "config" | "context" | "network" | "node" | "secret" | "service" | "task" | "volume";
 
 interface FlagBase {
   readonly summary: string;

@@ -12,11 +12,7 @@ import { noProcessesConstraint } from "@swarmkit/spec/policies";
 import { restartsLabel } from "@swarmkit/spec/stack";
 
 export type Comparable =
-  | string
-  | number
-  | boolean
-  | readonly Comparable[]
-  | { readonly [key: string]: Comparable };
+  string | number | boolean | readonly Comparable[] | { readonly [key: string]: Comparable };
 
 export function toComparable(spec: ServiceSpec): Comparable {
   const { task, ...rest } = insertDefaults(spec);

@@ -156,7 +156,7 @@ export async function isEmptyVolume(
 
 function countEntries(archive: Buffer): number {
   let count = 0;
-  for (let at = 0; archive[at]; ) {
+  for (let at = 0; archive[at];) {
     const size = Number.parseInt(archive.toString("latin1", at + 124, at + 136), 8);
     // A PAX header belongs to the entry that follows it.
     if (archive.toString("latin1", at + 156, at + 157) !== "x") count += 1;

@@ -98,7 +98,7 @@ export async function sendWithConsent<Request extends object, Response>(
   what: string,
   send: (request: Request) => Promise<Response>,
 ): Promise<Response> {
-  for (let acceptedRisks = context.acceptedRisks ?? []; ; ) {
+  for (let acceptedRisks = context.acceptedRisks ?? []; ;) {
     try {
       return await send(withConsent(request, acceptedRisks));
     } catch (error) {

@@ -30,8 +30,7 @@ export interface Observation {
 }
 
 export type UsageResult =
-  | Pick<GetUsageResponse, "tasks" | "unavailable">
-  | { readonly error: string };
+  Pick<GetUsageResponse, "tasks" | "unavailable"> | { readonly error: string };
 
 export function toUsage(result: UsageResult): Usage {
   if ("error" in result) return { byTask: new Map(), explain: () => result.error };

@@ -3,11 +3,7 @@ import type { Millis } from "../lib/time.ts";
 
 /** The identity on whose behalf a request runs. `core/access/decide.ts` decides what each one may do. */
 export type Principal =
-  | LocalPrincipal
-  | ReadOnlyPrincipal
-  | NodePrincipal
-  | UserPrincipal
-  | GuestPrincipal;
+  LocalPrincipal | ReadOnlyPrincipal | NodePrincipal | UserPrincipal | GuestPrincipal;
 
 /** A client of a manager's control socket or read-write Docker API. Whoever can connect controls the manager. */
 export interface LocalPrincipal {

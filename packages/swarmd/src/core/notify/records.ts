@@ -50,12 +50,7 @@ export function urlSecretOf(receiverId: string): string {
 
 /** Why a problem has closed. */
 export type Resolution =
-  | "recovered"
-  | "removed"
-  | "stopped"
-  | "settled"
-  | "restored"
-  | "superseded";
+  "recovered" | "removed" | "stopped" | "settled" | "restored" | "superseded";
 
 /** One occurrence of a problem. It keeps the words with which it opened. */
 export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reasons"> {

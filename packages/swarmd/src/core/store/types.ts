@@ -15,11 +15,7 @@ export interface ReadView extends SwarmState {
 
 /** The reasons why a write can be rejected. Their messages are SwarmKit's, and clients match on some of them. */
 export type WriteRefusal =
-  | "exists"
-  | "not-found"
-  | "name-conflict"
-  | "out-of-sequence"
-  | "kind-unregistered";
+  "exists" | "not-found" | "name-conflict" | "out-of-sequence" | "kind-unregistered";
 
 export type WriteResult =
   | { readonly ok: true }

@@ -30,7 +30,7 @@ const log = {
 test("the log returns all changes since a version", () => {
   const indexes: number[] = [];
   const ends: (number | undefined)[] = [];
-  for (let after: number | undefined = 9; after !== undefined; ) {
+  for (let after: number | undefined = 9; after !== undefined;) {
     const past = readPastChanges(log, decodeEntry, after);
     if (!past.ok) expect.fail(past.message);
     indexes.push(...past.value.changes.map(({ index }) => index));

@@ -30,7 +30,7 @@ export function readBoundedFileSync(path: string, bytesMax: number = hostFileByt
     // A buffer as large as the limit would trigger a full garbage collection every few calls.
     const chunk = Buffer.alloc(64 * 1024);
     const parts: Buffer[] = [];
-    for (let length = 0; length <= bytesMax; ) {
+    for (let length = 0; length <= bytesMax;) {
       const count = readSync(descriptor, chunk);
       if (count === 0) return Buffer.concat(parts);
       parts.push(Buffer.from(chunk.subarray(0, count)));

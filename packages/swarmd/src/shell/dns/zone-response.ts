@@ -61,7 +61,7 @@ export function respondFromZone(
   const bytesMax = Math.min(Math.max(plainBytesMax, option?.udpPayloadSize ?? 0), ednsBytesMax);
   if (transport === "tcp" || whole.length <= bytesMax) return whole;
   // Clients that never retry over TCP can still use the records that fit.
-  for (let size = whole.length; size > bytesMax; ) size -= answers.pop()?.length ?? size;
+  for (let size = whole.length; size > bytesMax;) size -= answers.pop()?.length ?? size;
   return write(bytes, flags | TRUNCATED_RESPONSE, { ...echo, answers });
 }
 

@@ -93,7 +93,7 @@ export class LogScanner {
 }
 
 function hasLongRecord(records: string): boolean {
-  for (let start = 0; start < records.length; ) {
+  for (let start = 0; start < records.length;) {
     const next = records.lastIndexOf("\n", start + partLengthMin) + 1;
     if (next <= start) return true;
     start = next;

@@ -4,12 +4,12 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { Worker } from "node:worker_threads";
 
 /**
- * Lists the CA certificates of Node.js and of the system (Node.js 22.15 and later), without duplicates. Reading the
- * system's is synchronous and takes 70 ms or more, so this runs in a worker thread.
+ * Lists the CA certificates of Node.js and of the system, without duplicates. Reading the system's
+ * is synchronous and takes 70 ms or more, so this runs in a worker thread.
  */
 const listRootsScript = `
-  const { getCACertificates: list, rootCertificates } = process.getBuiltinModule("node:tls");
-  const all = list === undefined ? rootCertificates : [...list("default"), ...list("system")];
+  const { getCACertificates: list } = process.getBuiltinModule("node:tls");
+  const all = [...list("default"), ...list("system")];
   const distinct = new Map(all.map((pem) => [pem.replace(/\\s/g, ""), pem]));
   process.getBuiltinModule("node:worker_threads").parentPort.postMessage([...distinct.values()]);
 `;

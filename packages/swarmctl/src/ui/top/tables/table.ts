@@ -95,7 +95,7 @@ export function sortByKeys<Row>(rows: readonly Row[], keys: Float64Array): reado
 
 function lowerBound(ordered: Float64Array, key: number): number {
   let low = 0;
-  for (let high = ordered.length; low < high; ) {
+  for (let high = ordered.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((ordered[middle] ?? 0) < key) low = middle + 1;
     else high = middle;

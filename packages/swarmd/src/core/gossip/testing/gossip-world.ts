@@ -88,7 +88,7 @@ export class GossipWorld {
 
   advance(span: Millis): void {
     const end = this.now + span;
-    for (let next = this.#happenings.peek(); next !== undefined && next.at <= end; ) {
+    for (let next = this.#happenings.peek(); next !== undefined && next.at <= end;) {
       this.#happenings.pop();
       this.now = next.at;
       next.act();

@@ -26,8 +26,7 @@ import { chooseTargetCopies, recordMovedCopies } from "./move-records.ts";
 
 /** The changes to the record, or when to try again if no event comes first. */
 export type MoveStep =
-  | { readonly changes: Partial<MoveRecord> }
-  | { readonly waitsUntil: Millis | undefined };
+  { readonly changes: Partial<MoveRecord> } | { readonly waitsUntil: Millis | undefined };
 
 /** A dependency that is running counts only some seconds after its node or the leader has changed. */
 const dependencyWaitMs: Millis = 10_000;

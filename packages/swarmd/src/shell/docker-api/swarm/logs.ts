@@ -34,8 +34,7 @@ export function logRoutes(node: DockerApiNode): readonly Route[] {
 }
 
 type Selector =
-  | { readonly serviceIds: readonly string[] }
-  | { readonly taskIds: readonly string[] };
+  { readonly serviceIds: readonly string[] } | { readonly taskIds: readonly string[] };
 
 function answerLogs(
   call: ApiCall,

@@ -21,7 +21,7 @@ export async function readPastEvents(
   // Zero would mean no limit.
   const filter = { kinds: eventKinds, sinceMs: since, untilMs: Math.max(until, 1) };
   let events: readonly ClusterEvent[] = [];
-  for (let afterVersion = 0; ; ) {
+  for (let afterVersion = 0; ;) {
     const page = await swarm.call("ListEvents", { ...filter, afterVersion });
     const selected = page.events.flatMap((event) => select(fromHistory(event)) ?? []);
     events = [...events, ...selected].slice(-pastEventsMax);

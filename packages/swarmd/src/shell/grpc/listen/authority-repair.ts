@@ -176,7 +176,7 @@ export function rewriteAuthority(
   rewrite: (value: Uint8Array) => Uint8Array,
 ): Uint8Array {
   const parts: Uint8Array[] = [];
-  for (let begin = 0; begin < block.length; ) {
+  for (let begin = 0; begin < block.length;) {
     const field = readHpackField(block, begin);
     if (field.kind === "literal" && field.index === authorityIndex) {
       const text = decodeHpackString(field.value);

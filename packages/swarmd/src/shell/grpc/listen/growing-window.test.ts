@@ -7,7 +7,7 @@ const frameBytes = 16_384;
 function windowOn(line: { readonly bytesPerSecond: number; readonly roundTripMs: number }): number {
   const window = new GrowingWindow(raftWindowBytes);
   let bytes = 65_535;
-  for (let now = 0; now < 60_000; ) {
+  for (let now = 0; now < 60_000;) {
     now += frameBytes / Math.min(line.bytesPerSecond / 1000, bytes / line.roundTripMs);
     bytes = window.count(frameBytes, now) ?? bytes;
   }

@@ -38,7 +38,7 @@ export class MessageMeter {
   #remaining = 0;
 
   push(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#remaining > 0) {
         const taken = Math.min(this.#remaining, chunk.length - at);
         this.#remaining -= taken;

@@ -104,9 +104,7 @@ export function onAnyManager<Handle>(
 
 /** Any row, for code that handles all RPCs alike. */
 export type AnyRow =
-  | ReadRow<never, object>
-  | WriteRow<never, object>
-  | ShellRow<Handler<never, unknown, unknown>>;
+  ReadRow<never, object> | WriteRow<never, object> | ShellRow<Handler<never, unknown, unknown>>;
 
 export function toAction(name: RpcName, { verb, resource }: Rule): Action {
   return { verb, resource, name, response: rpcs[name].response };

@@ -60,7 +60,7 @@ export class UserExchanges {
 
 async function readRequestBody(rest: AsyncIterator<EngineRequest>): Promise<string> {
   const pieces: Uint8Array[] = [];
-  for (let byteCount = 0; byteCount <= execBodyBytesMax; ) {
+  for (let byteCount = 0; byteCount <= execBodyBytesMax;) {
     const next = await rest.next();
     if (next.done) throw new RefusalError("aborted", "the request was canceled");
     const { data = new Uint8Array(), end } = next.value;

@@ -259,7 +259,7 @@ export class BackupLoader {
 
   /** A reader that hangs would never see an error in its input. */
   async #abortIfUnread(signal: AbortSignal): Promise<void> {
-    for (let seen = -1; seen < this.loadedBytes; ) {
+    for (let seen = -1; seen < this.loadedBytes;) {
       seen = this.loadedBytes;
       await pause(this.#context.clock, unreadHoursMax * 3_600_000, signal);
       if (signal.aborted) return;

@@ -1,6 +1,6 @@
 // Sends requests, through the proxy that `HTTPS_PROXY` names if any. No error contains the proxy's credentials.
 //
-// The `proxyEnv` option of Node.js 24 is not safe in a daemon: after a refused CONNECT it leaves the socket without an
+// The `proxyEnv` option of Node.js (as of 24.21) is not safe in a daemon: after a refused CONNECT it leaves the socket without an
 // error listener, so that a reset ends the process, and an abort signal does not reach a tunnel that is being set up.
 import { once } from "node:events";
 import { type IncomingMessage, type RequestOptions, request as requestHttp } from "node:http";

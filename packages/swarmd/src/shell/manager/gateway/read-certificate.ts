@@ -113,7 +113,7 @@ function buildChain(
   all: readonly X509Certificate[],
 ): readonly X509Certificate[] {
   const chain = [leaf];
-  for (let last = leaf; last.issuer !== last.subject; ) {
+  for (let last = leaf; last.issuer !== last.subject;) {
     const issuer = all.find((other) => !chain.includes(other) && last.checkIssued(other));
     if (issuer === undefined) break;
     chain.push(issuer);

@@ -169,7 +169,7 @@ export class BlobFiles {
 const spaceRemedy = "free some space, for example with 'swarmctl image prune'";
 
 async function* readChunks(file: FileHandle): AsyncGenerator<Uint8Array, void, undefined> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { buffer, bytesRead } = await file.read(
       Buffer.allocUnsafe(chunkBytes),
       0,

@@ -68,7 +68,7 @@ export async function awaitProtection(
   const silent = new Set(nodes.map(({ node }) => node));
   const calls = nodes.map(async ({ node, taskIds }) => {
     const volumes = new NodeVolumes(callNode, { nodeId: node.id, hostname: hostOf(node) });
-    for (let done = 0; done < taskIds.length && !over.signal.aborted; ) {
+    for (let done = 0; done < taskIds.length && !over.signal.aborted;) {
       const query = { keeps: taskIds.slice(done, done + tasksPerCall) };
       try {
         await volumes.ask({ volume: reportVolume, operation: "report", query }, over.signal);

@@ -126,7 +126,7 @@ test("a task's logs reach the reader, and the stream ends", async () => {
 
 /** Others read, as long as the talkative task gets rid of anything meanwhile. */
 async function untilHeldBack(): Promise<void> {
-  for (let before = -1; executor.given > before; ) {
+  for (let before = -1; executor.given > before;) {
     before = executor.given;
     for (let others = 0; others < 3; others += 1) {
       expect((await readAll("quiet")).length).toBe(1);

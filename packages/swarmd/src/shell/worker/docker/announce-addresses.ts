@@ -62,7 +62,7 @@ async function announce(
   signal: AbortSignal,
 ): Promise<void> {
   let hasWarned = false;
-  for (let sent = 0; sent < count && !signal.aborted; ) {
+  for (let sent = 0; sent < count && !signal.aborted;) {
     // The controller reports an engine that does not respond.
     const info = await engine.findContainer(container, signal).catch(() => undefined);
     if (info?.State.Running) {

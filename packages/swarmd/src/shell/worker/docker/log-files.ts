@@ -58,7 +58,7 @@ async function openFiles(path: string, count: number, handles: FileHandle[]): Pr
 
 /** Stops at the size that the file had when it was opened, so that a busy task cannot prolong the search. */
 async function* readFile({ bytes, handle }: LogFile, start: number): LogRecords {
-  for (let position = start; position < bytes; ) {
+  for (let position = start; position < bytes;) {
     const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, bytes - position));
     const { bytesRead } = await handle.read({ buffer, position });
     if (bytesRead === 0) return;

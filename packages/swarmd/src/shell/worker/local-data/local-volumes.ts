@@ -341,7 +341,7 @@ export class LocalVolumes {
   /** Outlasts an engine that hangs, and that may still carry out a pause when it continues. */
   keepResuming(stopping?: AbortSignal): void {
     const run = async (): Promise<void> => {
-      for (let passes = 0; passes < resuming.passes && !stopping?.aborted; ) {
+      for (let passes = 0; passes < resuming.passes && !stopping?.aborted;) {
         await this.disk.sleep(resuming.delayMs);
         passes = await this.resumeInterrupted(AbortSignal.timeout(resuming.timeoutMs)).then(
           (hasStaging) => (hasStaging ? passes + 1 : resuming.passes),

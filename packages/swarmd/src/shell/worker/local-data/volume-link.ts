@@ -91,7 +91,7 @@ async function timeBlocks(link: Socket): Promise<VolumeResult<"probe">> {
   for (const bytes of probeBlockBytes) {
     const start = performance.now();
     link.write("?");
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const next = await chunks.next();
       if (next.done) throw toLinkError("the peer closed it");
       left -= next.value.length;

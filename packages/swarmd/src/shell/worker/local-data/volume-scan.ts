@@ -165,7 +165,7 @@ class Hasher {
   async #hashContents(descriptor: number, size: number): Promise<string> {
     const { key, signal } = this.#options;
     const mac = createCipheriv("aes-128-gcm", key, Buffer.alloc(12));
-    for (let position = 0; position < size; ) {
+    for (let position = 0; position < size;) {
       signal.throwIfAborted();
       const { bytesRead } = await readFile(descriptor, this.#buffer, 0, readBytes, position);
       if (bytesRead === 0) break;

@@ -110,7 +110,7 @@ function isEarlier(left: OutputPiece, right: OutputPiece): boolean {
 
 async function countLines(file: OutputFile): Promise<number> {
   let lines = 0;
-  for (let next = 0; ; ) {
+  for (let next = 0; ;) {
     const { position, bytes } = file.read(next, countedBytes);
     if (bytes.length === 0) return lines;
     for (let end = bytes.indexOf(newline); end !== -1; end = bytes.indexOf(newline, end + 1)) {

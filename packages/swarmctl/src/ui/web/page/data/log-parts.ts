@@ -20,7 +20,7 @@ export function splitLine(text: string, terms: readonly string[]): readonly Line
   let start = 0;
   for (const { content, fg } of colored) {
     const color = fg?.replace("bright-", "");
-    for (const limit = start + content.length; start < limit; ) {
+    for (const limit = start + content.length; start < limit;) {
       const isMatch = marks[start] === 1;
       const length = marks.subarray(start, limit).indexOf(isMatch ? 0 : 1);
       const end = length === -1 ? limit : start + length;
