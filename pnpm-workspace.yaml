@@ -44,7 +44,7 @@ catalog:
   dns-packet: 5.6.1
   dockerode: 5.0.1
   esbuild: 0.28.2
-  fast-check: 4.11.1
+  fast-check: 5.0.1
   ink: 8.0.0
   jose: 6.3.3
   long: 5.3.2

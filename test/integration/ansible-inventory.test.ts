@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { loadVariableFiles } from "../../packages/swarmctl/src/hosts/up/inventory/load-variable-files.ts";
 import { readInventory } from "../../packages/swarmctl/src/hosts/up/inventory/read-inventory.ts";
@@ -239,11 +239,12 @@ const groupLists = fc.array(
 );
 
 /** Many independent inventories in one, because Ansible takes a second to start. */
-function generate(format: "ini" | "json"): Files {
+async function generate(format: "ini" | "json"): Promise<Files> {
   const files: Record<string, string> = {};
   const tree: Record<string, unknown> = {};
   const lines: string[] = [];
-  for (const [sample, groups] of fc.sample(groupLists, { seed: 35, numRuns: 60 }).entries()) {
+  const samples = await fc.sample(groupLists, { seed: 35, numRuns: 60 });
+  for (const [sample, groups] of samples.entries()) {
     const names = groups.map(({ name }, at) => `g${sample}_${name}${at}`);
     for (const [at, group] of groups.entries()) {
       const name = names[at] ?? "";
@@ -273,8 +274,8 @@ function generate(format: "ini" | "json"): Files {
 describe.runIf(hasAnsible)("the inventory parser agrees with Ansible", () => {
   test.each(Object.entries(inventories))("on %s", (_, files) => expectSame(files));
 
-  test.each(["ini", "json"] as const)("on random groups in %s", (format) =>
-    expectSame(generate(format)),
+  test.each(["ini", "json"] as const)("on random groups in %s", async (format) =>
+    expectSame(await generate(format)),
   );
 
   test.each(values)("on values in %s: %j", async (name, template, accepted, refused) => {

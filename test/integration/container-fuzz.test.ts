@@ -23,7 +23,7 @@ test("a process with a random spec runs, or is rejected with a reason", limit, a
 });
 
 async function runAll(agent: ExecutorAgent): Promise<void> {
-  const specs = randomContainers(seed, count).map((container, index) => ({
+  const specs = (await randomContainers(seed, count)).map((container, index) => ({
     id: `fuzzed-${index}`,
     container,
   }));

@@ -3,7 +3,7 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import protobuf from "protobufjs";
 import { expect, test } from "vitest";
 import { messageArbitrary } from "../../../test/lib/specs/random-message.ts";
@@ -22,24 +22,24 @@ const RUNS_OF_EACH = 10;
 
 const root = loadProtoFiles();
 
-test("every message decodes to what was encoded", () => {
-  forEveryMessage((codec, value) => {
+test("every message decodes to what was encoded", async () => {
+  await forEveryMessage((codec, value) => {
     expect(codec.decode(codec.encode(value))).toEqual(value);
   });
 });
 
-test("unknown fields survive in every message", () => {
+test("unknown fields survive in every message", async () => {
   // Field 5000 as a number, 5001 as text, 5002 as a group.
   const unknown = new Uint8Array(Buffer.from("c0b80205cab8020178d3b8020801d4b802", "hex"));
-  forEveryMessage((codec, value) => {
+  await forEveryMessage((codec, value) => {
     const decoded = codec.decode(codec.encode({ ...(value as object), $unknown: [unknown] }));
     const again = codec.decode(codec.encode({ ...(decoded as object) }));
     expect(again).toEqual({ ...(value as object), $unknown: [unknown] });
   });
 });
 
-test("protobufjs and our codec decode each other's bytes to the same values", () => {
-  forEveryMessage((codec, value, name) => {
+test("protobufjs and our codec decode each other's bytes to the same values", async () => {
+  await forEveryMessage((codec, value, name) => {
     const type = root.lookupType(getLayout(name).fullName);
     const reflected = toReflected(name, value as PlainMessage);
     const theirs = type.toObject(type.decode(codec.encode(value)), {
@@ -54,18 +54,18 @@ test("protobufjs and our codec decode each other's bytes to the same values", ()
   });
 });
 
-test("arbitrary bytes decode to an encodable value, or are rejected", () => {
+test("arbitrary bytes decode to an encodable value, or are rejected", async () => {
   const bytes = fc.uint8Array({ maxLength: 64 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...names), bytes, (name, input) => checkHostile(name, input)),
     { numRuns: 5_000 },
   );
 });
 
-test("corrupt messages decode to an encodable value, or are rejected", () => {
+test("corrupt messages decode to an encodable value, or are rejected", async () => {
   const damage = fc.record({ at: fc.nat(), byte: fc.nat(255), cut: fc.nat() });
   for (const name of ["Task", "Service", "RaftpbMessage", "StoreAction", "WatchRequest"] as const) {
-    fc.assert(
+    await fc.assert(
       fc.property(messageArbitrary(name, small), damage, (value, { at, byte, cut }) => {
         const input = getCodec(name).encode(value as never);
         if (input.length === 0) return;
@@ -78,12 +78,12 @@ test("corrupt messages decode to an encodable value, or are rejected", () => {
   }
 });
 
-function forEveryMessage(
+async function forEveryMessage(
   check: (codec: Codec<unknown>, value: unknown, name: MessageName) => void,
-): void {
+): Promise<void> {
   for (const name of names) {
     const codec: Codec<unknown> = getCodec(name);
-    fc.assert(
+    await fc.assert(
       fc.property(messageArbitrary(name, small), (value) => check(codec, value, name)),
       { numRuns: RUNS_OF_EACH },
     );

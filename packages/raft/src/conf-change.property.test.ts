@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type ConfChange,
@@ -30,8 +30,8 @@ const someChange: fc.Arbitrary<ConfChange | ConfChangeV2> = fc.oneof(
 const someHistory = fc.array(someChange, { maxLength: 12 });
 const founders: ConfState = { voters: ["1", "2", "3"] };
 
-test("no sequence of changes leaves a group without a voter, or a member in two roles", () => {
-  fc.assert(
+test("no sequence of changes leaves a group without a voter, or a member in two roles", async () => {
+  await fc.assert(
     fc.property(someHistory, (history) => {
       for (const confState of membershipsOf(history)) {
         const { voters, learners, votersOutgoing, learnersNext, autoLeave } =
@@ -47,8 +47,8 @@ test("no sequence of changes leaves a group without a voter, or a member in two 
   );
 });
 
-test("quorums of consecutive configurations always intersect (§6; the thesis, §4.1)", () => {
-  fc.assert(
+test("quorums of consecutive configurations always intersect (§6; the thesis, §4.1)", async () => {
+  await fc.assert(
     fc.property(someHistory, fc.subarray([...ids]), (history, granting) => {
       const others = ids.filter((id) => !granting.includes(id));
       const memberships = membershipsOf(history);
@@ -61,8 +61,8 @@ test("quorums of consecutive configurations always intersect (§6; the thesis, �
   );
 });
 
-test("tryConfChange and changedConfState agree on valid and invalid changes", () => {
-  fc.assert(
+test("tryConfChange and changedConfState agree on valid and invalid changes", async () => {
+  await fc.assert(
     fc.property(someHistory, someChange, (history, change) => {
       const confState = membershipsOf(history).at(-1) ?? founders;
       const result = tryConfChange(confState, change);
@@ -75,8 +75,8 @@ test("tryConfChange and changedConfState agree on valid and invalid changes", ()
   );
 });
 
-test("entering and leaving joint consensus is equivalent to a series of single changes", () => {
-  fc.assert(
+test("entering and leaving joint consensus is equivalent to a series of single changes", async () => {
+  await fc.assert(
     fc.property(fc.array(someSingle, { minLength: 2, maxLength: 4 }), (changes) => {
       const entered = tryConfChange(founders, { transition: "auto", changes, context });
       if (!entered.ok) return;

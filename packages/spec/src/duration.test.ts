@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromDuration, toDuration } from "./duration.ts";
 
-test("every integer of milliseconds round-trips through the wire format", () => {
-  fc.assert(
+test("every integer of milliseconds round-trips through the wire format", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -(2 ** 41), max: 2 ** 41 }), (spanMs) => {
       return Math.round(fromDuration(toDuration(spanMs))) === spanMs;
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isImageReference } from "./checks/image-reference.ts";
 import { formatImageName, isSameTag, parseImageName, shortenImageName } from "./image-name.ts";
@@ -78,8 +78,8 @@ describe("for arbitrary text", () => {
     fc.array(piece, { maxLength: 8 }).map((pieces) => pieces.join("")),
   );
 
-  test("a name parses exactly if engines accept it, and its short form is equivalent", () => {
-    fc.assert(
+  test("a name parses exactly if engines accept it, and its short form is equivalent", async () => {
+    await fc.assert(
       fc.property(text, (candidate) => {
         const name = parseImageName(candidate);
         expect(name !== undefined).toBe(isImageReference(candidate));

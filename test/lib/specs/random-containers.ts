@@ -1,6 +1,6 @@
 // Generates container specs for fuzzing, with random fields set to valid, invalid or extreme values. The same seed
 // produces the same specs.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ContainerSpec, DeepPartial } from "../../../packages/proto/gen/types.ts";
 
 /** Runs until it receives any of the usual stop signals or is killed. */
@@ -124,9 +124,9 @@ const container = fc
   }));
 
 /** Returns `count` specs determined by the seed. */
-export function randomContainers(
+export async function randomContainers(
   seed: number,
   count: number,
-): readonly DeepPartial<ContainerSpec>[] {
-  return fc.sample(container, { seed, numRuns: count }) as DeepPartial<ContainerSpec>[];
+): Promise<readonly DeepPartial<ContainerSpec>[]> {
+  return (await fc.sample(container, { seed, numRuns: count })) as DeepPartial<ContainerSpec>[];
 }

@@ -1,5 +1,5 @@
 // Generates protobuf messages with arbitrary field values from the descriptor.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getEnum } from "../../../packages/proto/src/enums.ts";
 import { defaultMessage, type PlainMessage } from "../../../packages/proto/src/message-defaults.ts";
 import {

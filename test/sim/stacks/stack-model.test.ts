@@ -1,6 +1,6 @@
 // `stack deploy` against a model: random sequences of valid and invalid files, interruptions and concurrent deployments.
 // SWARMKIT_MODEL_SEED and SWARMKIT_MODEL_RUNS explore beyond the fixed sequences.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Command, DeployWorld, type Result } from "./deploy-world.ts";
 import {
@@ -145,7 +145,7 @@ async function runSteps(seed: number, first: FileModel, steps: readonly Step[]):
 test("deployments match their files, or report a failure", async () => {
   const { SWARMKIT_MODEL_SEED = "1", SWARMKIT_MODEL_RUNS = "80" } = process.env;
   const steps = fc.array(aStep, { maxLength: 8, size: "max" });
-  await fc.assert(fc.asyncProperty(fc.nat(), aFile, steps, runSteps), {
+  await fc.assert(fc.property(fc.nat(), aFile, steps, runSteps), {
     seed: Number(SWARMKIT_MODEL_SEED),
     numRuns: Number(SWARMKIT_MODEL_RUNS),
   });

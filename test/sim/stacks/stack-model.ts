@@ -1,5 +1,5 @@
 // A simple model of Compose files and of the swarm state that each should produce, independent of swarmctl's planner.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { crashingCommand } from "./deploy-world.ts";

@@ -1,6 +1,6 @@
 // What a team does with roles: a colleague leaves, a person is in two teams, and a viewer reads and plans.
 import { createHash, randomBytes } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { detectExpiringKeys } from "../../../packages/spec/src/problems/detect-keys.ts";
@@ -92,7 +92,7 @@ test("--issued revokes exactly the access that descends from the user", async ()
     maxLength: 14,
   });
   await fc.assert(
-    fc.asyncProperty(steps, fc.boolean(), fc.boolean(), async (script, isLogin, listsFirst) => {
+    fc.property(steps, fc.boolean(), fc.boolean(), async (script, isLogin, listsFirst) => {
       const team = new Team();
       team.putRule(rules.addLoginRule, "ops", admin);
       const eve = isLogin ? team.logIn("eve", ["ops"]) : team.addKey(users.addUser, "eve");
@@ -202,7 +202,7 @@ test("in each stack, a person in two teams has the current rights of that stack'
   });
   const stacks = ["bank", "shop"];
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.record({ bank: options, shop: options }),
       fc.constantFrom("", ...stacks),
       async (granted, removed) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareRaftIds, type RaftId } from "../raft-id.ts";
 import { type JointVoters, jointIndex, jointVote } from "./joint.ts";
@@ -19,8 +19,8 @@ const someMatches = fc.array(fc.nat({ max: 9 }), {
   maxLength: ids.length,
 });
 
-test("a joint quorum intersects every quorum of the old and new configurations (§6)", () => {
-  fc.assert(
+test("a joint quorum intersects every quorum of the old and new configurations (§6)", async () => {
+  await fc.assert(
     fc.property(someHalves, someVoters, (voters, granting) => {
       if (jointVote(voters, votesOf(granting, true)) !== "won") return;
       const others = ids.filter((id) => !granting.includes(id));
@@ -33,8 +33,8 @@ test("a joint quorum intersects every quorum of the old and new configurations (
   );
 });
 
-test("quorums of configurations that differ by one voter intersect (the thesis, §4.1)", () => {
-  fc.assert(
+test("quorums of configurations that differ by one voter intersect (the thesis, §4.1)", async () => {
+  await fc.assert(
     fc.property(someVoters, fc.constantFrom(...ids), someVoters, (voters, changed, granting) => {
       const after = voters.includes(changed)
         ? voters.filter((id) => id !== changed)
@@ -47,8 +47,8 @@ test("quorums of configurations that differ by one voter intersect (the thesis, 
   );
 });
 
-test("a joint vote is won with both majorities, lost with either, and pending otherwise", () => {
-  fc.assert(
+test("a joint vote is won with both majorities, lost with either, and pending otherwise", async () => {
+  await fc.assert(
     fc.property(someHalves, someAnswers, (voters, answers) => {
       const votes = votesBy(answers);
       const halves = [voters.incoming, voters.outgoing].filter((half) => half.length > 0);
@@ -63,8 +63,8 @@ test("a joint vote is won with both majorities, lost with either, and pending ot
   );
 });
 
-test("a decided vote result does not change with further responses", () => {
-  fc.assert(
+test("a decided vote result does not change with further responses", async () => {
+  await fc.assert(
     fc.property(someHalves, someAnswers, fc.boolean(), (voters, answers, rest) => {
       const early = jointVote(voters, votesBy(answers));
       const late = jointVote(voters, votesBy(answers.map((answer) => answer ?? rest)));
@@ -74,8 +74,8 @@ test("a decided vote result does not change with further responses", () => {
   );
 });
 
-test("the joint commit index is the lower of the two, or the majority's if not joint", () => {
-  fc.assert(
+test("the joint commit index is the lower of the two, or the majority's if not joint", async () => {
+  await fc.assert(
     fc.property(someHalves, someMatches, (voters, matches) => {
       const matchOf = (id: RaftId): number => matches[Number(id) - 1] ?? 0;
       const index = jointIndex(voters, matchOf);

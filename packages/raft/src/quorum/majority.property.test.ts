@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RaftId } from "../raft-id.ts";
 import { majorityIndex, majoritySize, majorityVote } from "./majority.ts";
@@ -13,8 +13,8 @@ test("any two majorities intersect, and smaller sets need not (§5.2)", () => {
   }
 });
 
-test("the majority index is the highest index replicated on a majority (§5.3)", () => {
-  fc.assert(
+test("the majority index is the highest index replicated on a majority (§5.3)", async () => {
+  await fc.assert(
     fc.property(someMatches, (matches) => {
       const index = indexOf(matches);
       const holders = (wanted: number) => matches.filter((match) => match >= wanted).length;
@@ -24,8 +24,8 @@ test("the majority index is the highest index replicated on a majority (§5.3)",
   );
 });
 
-test("the majority index is monotonic, and independent of member order", () => {
-  fc.assert(
+test("the majority index is monotonic, and independent of member order", async () => {
+  await fc.assert(
     fc.property(someMatches, fc.nat(), (matches, position) => {
       const raised = matches.with(position % matches.length, 21);
       expect(indexOf(matches.toReversed())).toBe(indexOf(matches));
@@ -34,8 +34,8 @@ test("the majority index is monotonic, and independent of member order", () => {
   );
 });
 
-test("a vote is decided exactly when the missing responses cannot change it (§5.2)", () => {
-  fc.assert(
+test("a vote is decided exactly when the missing responses cannot change it (§5.2)", async () => {
+  await fc.assert(
     fc.property(someVotes, (votes) => {
       const needed = majoritySize(votes.length);
       const granted = votes.filter((vote) => vote === true).length;
@@ -46,9 +46,9 @@ test("a vote is decided exactly when the missing responses cannot change it (§5
   );
 });
 
-test("two candidates cannot both win if each member votes once (§5.2)", () => {
+test("two candidates cannot both win if each member votes once (§5.2)", async () => {
   const choices = fc.array(fc.constantFrom("1", "2", undefined), { minLength: 1, maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(choices, (chosen) => {
       const results = ["1", "2"].map((candidate) =>
         resultOf(chosen.map((vote) => (vote === undefined ? undefined : vote === candidate))),

@@ -1,5 +1,5 @@
 import type { LoginRule } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findGrantFault, findNameFault } from "./check-grant.ts";
 import { type Grant, noGrantFields, readGrant, toGrantFields } from "./grant.ts";
@@ -41,10 +41,10 @@ test.each<[Partial<Grant>, boolean]>([
   expect(findGrantFault({ ...deployer, ...parts }) === undefined).toBe(isValid);
 });
 
-test("a valid grant is stored without loss", () => {
+test("a valid grant is stored without loss", async () => {
   const item = mixOf("a", "1", ",", ".", "/", "-", " ", "*.", "\n", ":");
   const list = fc.array(item, { maxLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("stacks", "routes", "ports"), list, (field, items) => {
       const grant = { ...deployer, [field]: items };
       if (findGrantFault(grant) === undefined)
@@ -61,11 +61,11 @@ test.each(["", "ROOT", "read-only", "ann#0123456789ab", "a/b", "-a", "a\n", "a".
   },
 );
 
-test("a URL without TLS is accepted only if a URL parser finds a loopback host in it", () => {
+test("a URL without TLS is accepted only if a URL parser finds a loopback host in it", async () => {
   const { URL } = globalThis as unknown as {
     URL: { parse(text: string): { hostname: string } | null };
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       mixOf("localhost", "127.0.0.1", "[::1]", "@", ":80", ".a.test", "/", "\\", "#", "?", "\n"),
       (rest) => {

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { writeYaml } from "./write-yaml.ts";
 
-test("the output round-trips through YAML 1.1 and 1.2 parsers", () => {
+test("the output round-trips through YAML 1.1 and 1.2 parsers", async () => {
   const word = fc.constantFrom(
     ..."ab1:#-? \n\t'\"{[&*!|>%@`,~=\\$é",
     "yes",
@@ -30,7 +30,7 @@ test("the output round-trips through YAML 1.1 and 1.2 parsers", () => {
       tie("data"),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(data, (value) => {
       const written = writeYaml(value as Record<string, never>);
       if (Object.keys(value as object).length === 0) return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseCronExpression } from "./expression.ts";
 import { findLatestTime, findNextTime } from "./schedule.ts";
@@ -142,7 +142,7 @@ test("an unknown zone is refused", () => {
   ).toEqual([true, true, false, false, false]);
 });
 
-test("arbitrary text is rejected, or has a next run time", () => {
+test("arbitrary text is rejected, or has a next run time", async () => {
   const part = fc.constantFrom(
     ..."* */2 */0 0 1 5 31 60 1-5 5-1 1,2 L W 1#2 ? MON feb - , / # + é".split(" "),
   );
@@ -165,10 +165,10 @@ test("arbitrary text is rejected, or has a next run time", () => {
       ).toBeGreaterThan(afterMs);
     else expect(parsed.why).not.toBe("");
   });
-  fc.assert(property, { seed: 41, numRuns: 500 });
+  await fc.assert(property, { seed: 41, numRuns: 500 });
 });
 
-test("the latest missed run time matches a brute-force search", () => {
+test("the latest missed run time matches a brute-force search", async () => {
   const expression = fc.constantFrom("*/20 * * * *", "30 2 * * *", "*/15 2 * * *", "0 9 * * 1-5");
   const start = fc.constantFrom("2027-03-27T20:00Z", "2027-10-30T20:00Z");
   const property = fc.property(expression, start, fc.nat(12 * 3_600_000), (text, from, spanMs) => {
@@ -179,5 +179,5 @@ test("the latest missed run time matches a brute-force search", () => {
       latest = next;
     expect(findLatestTime(schedule, first, first + spanMs)).toBe(latest);
   });
-  fc.assert(property, { seed: 41, numRuns: 30 });
+  await fc.assert(property, { seed: 41, numRuns: 30 });
 });

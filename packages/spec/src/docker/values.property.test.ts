@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeBase64, encodeBase64 } from "../base64.ts";
 import { formatDuration } from "../parse/format-duration.ts";
@@ -53,9 +53,9 @@ test("a CA certificate yields its subject and public key", () => {
 });
 
 describe("for arbitrary values", () => {
-  test("a timestamp is formatted as the correct date and time", () => {
+  test("a timestamp is formatted as the correct date and time", async () => {
     const seconds = fc.integer({ min: -62_135_596_800, max: 253_402_300_799 });
-    fc.assert(
+    await fc.assert(
       fc.property(seconds, (at) => {
         const expected = new Date(at * 1000).toISOString().replace(".000", "");
         expect(formatTime({ seconds: at, nanos: 0 }, "T", "Z")).toBe(expected);
@@ -63,8 +63,8 @@ describe("for arbitrary values", () => {
     );
   });
 
-  test("base64 round-trips", () => {
-    fc.assert(
+  test("base64 round-trips", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const text = encodeBase64(bytes);
         expect(text).toBe(Buffer.from(bytes).toString("base64"));
@@ -73,9 +73,9 @@ describe("for arbitrary values", () => {
     );
   });
 
-  test("corrupt certificates and plugin specs do not crash the parser", () => {
+  test("corrupt certificates and plugin specs do not crash the parser", async () => {
     const damaged = fc.tuple(fc.nat({ max: 200 }), fc.uint8Array({ maxLength: 20 }));
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([start, bytes]) => {
         const der = decodeBase64(certificate.replace(/-----[^-]+-----/g, ""));
         der.set(bytes, start);

@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readSiteSettings, withSiteSettings } from "./proxy-settings.ts";
 
-test("any series of changes keeps the other settings and the user's own arguments", () => {
+test("any series of changes keeps the other settings and the user's own arguments", async () => {
   const changes = fc.record(
     {
       trustedProxies: fc.subarray(["10.0.0.0/8", "192.0.2.1", "2001:db8::/32"], { minLength: 1 }),
@@ -28,5 +28,5 @@ test("any series of changes keeps the other settings and the user's own argument
     expect(readSiteSettings(args)).toEqual(expected);
     expect(args).toContain("--log.level=INFO");
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,5 +1,5 @@
 // Fuzzes the parsers of manifests, records, image names, CDI specs and container policies.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { listCdiDevices, parseCdiSpec } from "../cdi/cdi-specs.ts";
 import { parseImageName } from "../image-name.ts";
@@ -31,16 +31,16 @@ const manifest = fc.record({ config: blob, layers: fc.array(layer) });
 const textOf = (...pieces: string[]) =>
   fc.array(fc.constantFrom(...pieces), { maxLength: 8 }).map((all) => all.join(""));
 
-test("a manifest and a list of blobs round-trip", () => {
+test("a manifest and a list of blobs round-trip", async () => {
   const property = fc.property(manifest, fc.array(blob), (written, blobs) => {
     expect(parseManifest(formatManifest(written))).toEqual(written);
     const record = { name: "", os: "", architecture: "", pushedAt: 0, blobs: formatBlobs(blobs) };
     expect(parseBlobs(record)).toEqual(blobs);
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
-test("a damaged manifest is rejected, unless it is exactly another manifest", () => {
+test("a damaged manifest is rejected, unless it is exactly another manifest", async () => {
   const property = fc.property(
     manifest,
     fc.nat(),
@@ -52,10 +52,10 @@ test("a damaged manifest is rejected, unless it is exactly another manifest", ()
       expect(parsed === undefined || formatManifest(parsed) === damaged).toBe(true);
     },
   );
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
-test("arbitrary text is rejected without an exception", () => {
+test("arbitrary text is rejected without an exception", async () => {
   const property = fc.property(fc.oneof(fc.json(), fc.string()), (text) => {
     const results = [parseManifest(text), parsePlatform(text), parseCdiSpec(text)];
     expect([...results, parsePublicKeys(text).ok]).toEqual([
@@ -65,10 +65,10 @@ test("arbitrary text is rejected without an exception", () => {
       false,
     ]);
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
-test("every valid name has a valid and stable name in the swarm", () => {
+test("every valid name has a valid and stable name in the swarm", async () => {
   const names = textOf(
     "a",
     "B",
@@ -91,18 +91,18 @@ test("every valid name has a valid and stable name in the swarm", () => {
     expect(parseImageName(reference)).toBeDefined();
     expect([toPushedName(reference), toPushedName(name)]).toEqual([name, name]);
   });
-  fc.assert(property, { ...options, numRuns: 20_000 });
+  await fc.assert(property, { ...options, numRuns: 20_000 });
 });
 
 test.each<[Policy, fc.Arbitrary<string>]>([
   [devicesPolicy, textOf("/dev/a", "/b", ":", ",", "r", "wm", "a.b/c=", "0", " ")],
   [loopbackPortsPolicy, textOf("127.0.0.1", "[::1]", ":", ",", "80", "0", "/udp", "65536")],
-])("a list policy parses what it formats (%#)", ({ type }, texts) => {
+])("a list policy parses what it formats (%#)", async ({ type }, texts) => {
   const property = fc.property(texts, (text) => {
     const parsed = type.parse(text);
     if (parsed.ok) expect(type.parse(type.format(parsed.value))).toEqual(parsed);
   });
-  fc.assert(property, { ...options, numRuns: 20_000 });
+  await fc.assert(property, { ...options, numRuns: 20_000 });
 });
 
 test("a device that a CDI spec lists under several names counts once", () => {

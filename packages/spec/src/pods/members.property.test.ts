@@ -1,5 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { checkTaskSpec } from "../checks/task-spec.ts";
 import { joinMembers, listMembers, mainRole } from "./members.ts";
@@ -30,7 +30,7 @@ const members = fc.array(spec, { minLength: 2, maxLength: 4 }).map((specs) =>
   })),
 );
 
-test("each member gets back exactly its own settings, and the label has no values to hide", () => {
+test("each member gets back exactly its own settings, and the label has no values to hide", async () => {
   const property = fc.property(members, (given) => {
     const joined = joinMembers(given);
     expect(listMembers(joined)).toEqual(given);
@@ -38,10 +38,10 @@ test("each member gets back exactly its own settings, and the label has no value
       /c2Vj|a:b/,
     );
   });
-  fc.assert(property, { seed: 66 });
+  await fc.assert(property, { seed: 66 });
 });
 
-test("a damaged label is refused or valid, and never throws", () => {
+test("a damaged label is refused or valid, and never throws", async () => {
   const property = fc.property(members, fc.nat(), fc.nat(255), (given, position, byte) => {
     const joined = joinMembers(given);
     const bytes = Buffer.from(joined.container.labels[label], "base64");
@@ -50,5 +50,5 @@ test("a damaged label is refused or valid, and never throws", () => {
     const damaged = { ...joined, container: { ...joined.container, labels } };
     expect(checkTaskSpec(damaged) !== undefined || listMembers(damaged).length > 1).toBe(true);
   });
-  fc.assert(property, { seed: 66, numRuns: 500 });
+  await fc.assert(property, { seed: 66, numRuns: 500 });
 });

@@ -1,6 +1,6 @@
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { autoscalePolicy } from "./autoscale-policy.ts";
 import { checkServicePolicies } from "./check-policies.ts";
@@ -47,7 +47,7 @@ test("the policy is checked against the rest of the spec, unless the problem is 
   expect(check(specOf(value, {}, { "swarmkit.ts.cron": "@daily" }))).toContain("cron job");
 });
 
-test("arbitrary text is rejected, or round-trips through formatting", () => {
+test("arbitrary text is rejected, or round-trips through formatting", async () => {
   const key = fc.constantFrom("min", "MAX", " memory", "warmup", "stabilization", "__proto__");
   const value = fc.oneof(fc.constantFrom("2", "70%", "1m30.0005s", "1h", "-1"), fc.string());
   const pairs = fc.array(
@@ -58,7 +58,7 @@ test("arbitrary text is rejected, or round-trips through formatting", () => {
     fc.string(),
     pairs.map((more) => ["max=9,cpu=70", ...more].join()),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const parsed = type.parse(text);
       if (parsed.ok) expect(type.parse(type.format(parsed.value))).toEqual(parsed);

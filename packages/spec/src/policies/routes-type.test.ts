@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseRoute, routesType } from "./routes-type.ts";
 
@@ -57,7 +57,7 @@ test.each([
   expect(`${why}; ${remedy}`).toContain(words);
 });
 
-test("any accepted text keeps its meaning when it is formatted, and has no syntax of the proxy", () => {
+test("any accepted text keeps its meaning when it is formatted, and has no syntax of the proxy", async () => {
   const pieces = [
     " allow=",
     " auth=",
@@ -76,5 +76,5 @@ test("any accepted text keeps its meaning when it is formatted, and has no synta
     expect(routesType.format(routes.value)).not.toMatch(/[`{$]/);
     expect(routesType.parse(routesType.format(routes.value))).toEqual(routes);
   });
-  fc.assert(property, { seed: 1, numRuns: 5000 });
+  await fc.assert(property, { seed: 1, numRuns: 5000 });
 });

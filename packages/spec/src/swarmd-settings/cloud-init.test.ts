@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { findHostSetupFault, formatCloudInit } from "./cloud-init.ts";
@@ -11,7 +11,7 @@ const setup = {
   settings: [],
 };
 
-test("an accepted setting reaches swarmd unchanged", () => {
+test("an accepted setting reaches swarmd unchanged", async () => {
   const unit = fc.constantFrom(..."a :#'\"\\$`|>-=&{é😀\n\u0085\u2028", "$&");
   const property = fc.property(fc.string({ unit, minLength: 1 }), (text) => {
     const init = {
@@ -28,7 +28,7 @@ test("an accepted setting reaches swarmd unchanged", () => {
       text.trim(),
     ]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test.each([

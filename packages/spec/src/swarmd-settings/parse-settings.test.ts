@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type KnownSetting, parseSettings } from "./parse-settings.ts";
 
@@ -69,7 +69,7 @@ test("no error message includes a secret", () => {
     expect(read(text)).not.toContain("SWMTKN");
 });
 
-test("an arbitrary file is parsed fully, or one line is rejected without showing its value", () => {
+test("an arbitrary file is parsed fully, or one line is rejected without showing its value", async () => {
   const word = fc.constantFrom(
     "hostname",
     "manager",
@@ -94,7 +94,7 @@ test("an arbitrary file is parsed fully, or one line is rejected without showing
     fc.array(word, { maxLength: 30 }).map((words) => words.join("")),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const lines = text.split(/\r\n|\r|\n/);
       const outcome = parseSettings(`${text}\njoin-token ${token}`, known);

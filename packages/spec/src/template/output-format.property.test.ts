@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseOutputFormat } from "./output-format.ts";
 import { fromJson } from "./read-json.ts";
 import { writeJson } from "./write-json.ts";
 
-test("JSON round-trips", () => {
-  fc.assert(
+test("JSON round-trips", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const sent: unknown = JSON.parse(JSON.stringify(value));
       expect(JSON.parse(writeJson(fromJson(sent)))).toEqual(sent);
@@ -61,8 +61,8 @@ const template = fc
   )
   .map((actions) => actions.map(([word, rest]) => `{{${word} ${rest.join(" ")}}}x`).join(""));
 
-test("any template and input yield output or an error", () => {
-  fc.assert(
+test("any template and input yield output or an error", async () => {
+  await fc.assert(
     fc.property(template, fc.jsonValue(), (text, value) => {
       const format = parseOutputFormat(text);
       const printed = format.ok ? format.value(fromJson({ a: value })) : format;

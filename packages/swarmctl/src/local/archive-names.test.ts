@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { readTree, toArchive } from "../testing/file-trees.ts";
 import { type NameTree, recordNames } from "./archive-names.ts";
@@ -28,7 +28,7 @@ test.each(["ustar", "pax", "gnu"])("finds the names in a %s archive", async (for
   const name = fc.string({ unit: fc.constantFrom(..."aA:\\\n =é日", "9 path=x\n"), minLength: 1 });
   const files = fc.array(fc.tuple(name, fc.nat(1500)));
   const chunkBytes = fc.constantFrom(37, 511, 512, 513, 65536);
-  const property = fc.asyncProperty(files, chunkBytes, async (entries, bytes) => {
+  const property = fc.property(files, chunkBytes, async (entries, bytes) => {
     const cwd = mkdtempSync(join(root, "r"));
     const directory = join(cwd, "d".repeat(90));
     mkdirSync(directory);
@@ -44,7 +44,7 @@ test("passes a damaged archive through", async () => {
   const edits = fc.array(fc.tuple(fc.nat(1535), fc.constantFrom(..."\0-079xL =")), {
     size: "large",
   });
-  const property = fc.asyncProperty(edits, async (changes) => {
+  const property = fc.property(edits, async (changes) => {
     const archive = Buffer.concat(paxHeaders({ type: "directory", path: "a" }, 0, 0));
     for (const [at, text] of changes) archive.write(text, at);
     await list(archive, 500);

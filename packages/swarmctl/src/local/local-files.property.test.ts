@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { CliError } from "../base/errors.ts";
 import { type Entry, readTree, toArchive } from "../testing/file-trees.ts";
@@ -76,7 +76,7 @@ test("a copy changes nothing outside its destination, and a refused copy changes
   const directory = mkdtempSync(join(tmpdir(), "cp-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const counts = { copied: 0, refused: 0 };
-  const property = fc.asyncProperty(aTree, aTree, someOddEntries, async (old, tree, odd) => {
+  const property = fc.property(aTree, aTree, someOddEntries, async (old, tree, odd) => {
     // Nested, so that no relative link leaves the test's directory.
     const base = join(mkdtempSync(join(directory, "r")), "1/2/3/4");
     mkdirSync(base, { recursive: true });

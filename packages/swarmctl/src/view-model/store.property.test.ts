@@ -1,7 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import { countTasks } from "@swarmkit/spec";
 import { stackLabel } from "@swarmkit/spec/stack";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../testing/builders.ts";
 import { toListedSwarm } from "../testing/view-builders.ts";
@@ -80,7 +80,7 @@ function read(mirror: ViewMirror): readonly unknown[] {
   ];
 }
 
-test("patches sent as JSON lead to the same rows as a fresh list", () => {
+test("patches sent as JSON lead to the same rows as a fresh list", async () => {
   const property = fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
     const [store, mirror] = [new ViewStore(), new ViewMirror()];
     const present = new Map<unknown, (typeof steps)[number]["object"]>();
@@ -123,5 +123,5 @@ test("patches sent as JSON lead to the same rows as a fresh list", () => {
     flush(laterMs);
     expect(read(mirror)).toEqual(read(fromScratch(laterMs)));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -1,5 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { splitService } from "../../pods/service-parts.ts";
 import { convertText } from "../testing/convert-text.ts";
@@ -220,8 +220,8 @@ function toSpecs({ services, networks }: Stack) {
   };
 }
 
-test("an exported Compose file is equivalent to the original", () => {
-  fc.assert(
+test("an exported Compose file is equivalent to the original", async () => {
+  await fc.assert(
     fc.property(project, (data) => {
       const first = convertText(writeYaml(data as never));
       const errors = first.messages.filter((message) => !message.startsWith("warning"));
@@ -264,14 +264,14 @@ const sidecar = fc.tuple(service, steps, some("no", "always")).map(([keys, hooks
   };
 });
 
-test("an exported pod is equivalent to the original", () => {
+test("an exported pod is equivalent to the original", async () => {
   const condition = some("service_started", "service_healthy", "service_completed_successfully");
   const toMembers = (stack) =>
     [...toSpecs(stack).services.values()].flatMap(splitService).map(({ role, spec }) => {
       const networks = spec.task.networks.map((it) => ({ ...it, aliases: it.aliases.toSorted() }));
       return { role, spec: { ...spec, task: { ...spec.task, networks } } };
     });
-  fc.assert(
+  await fc.assert(
     fc.property(project, steps, sidecar, sidecar, condition, (data, hooks, a, b, condition) => {
       const web = { ...data.services.web, ...hooks };
       const last = { ...a, depends_on: { b: { condition } }, volumes_from: ["web:ro"] };

@@ -1,5 +1,5 @@
 // Work is counted, not timed: a warning is counted each time its file is interpolated.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { loadTexts } from "../testing/load-texts.ts";
 
@@ -99,9 +99,9 @@ describe("a cycle is reported", () => {
     expect(load({ a: text }).errors).toEqual([expect.stringContaining("s4 → (4990 more) → s4995")]);
   });
 
-  test("if and only if the includes form a cycle", () => {
+  test("if and only if the includes form a cycle", async () => {
     const graphs = fc.array(fc.array(fc.nat(5), { maxLength: 2 }), { minLength: 6, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, fc.boolean(), (graph, asOverrides) => {
         const files = graph.map((targets, at) => {
           const paths = targets.map((target) => `f${target}`);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseEnvFile } from "./env-file.ts";
 
@@ -56,7 +56,7 @@ describe("an env file", () => {
     expect(parse(text)).toMatchObject({ ok: false, line, why });
   });
 
-  test("with arbitrary text is parsed or rejected", () => {
+  test("with arbitrary text is parsed or rejected", async () => {
     const piece = fc.constantFrom(
       "A",
       "=",
@@ -73,7 +73,7 @@ describe("an env file", () => {
       "é",
     );
     const texts = fc.array(piece, { maxLength: 40 }).map((pieces) => pieces.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const parsed = parse(text);
         return parsed.ok || parsed.line >= 1;
@@ -82,9 +82,9 @@ describe("an env file", () => {
     );
   });
 
-  test("round-trips quoted values", () => {
+  test("round-trips quoted values", async () => {
     const quote = (text: string) => `"${text.replace(/["\\$]/g, "\\$&").replaceAll("\r", "\\r")}"`;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (text) => {
         expect(read(`A=${quote(text)}`)).toEqual({ A: text });
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Composer, type CST, Parser, stringify } from "yaml";
 import { lexYaml } from "./lex-yaml.ts";
@@ -35,8 +35,8 @@ const edited = fc
   .map(([text, at, pieces]) => [...text].toSpliced(at % text.length, 0, ...pieces).join(""));
 const arbitrary = fc.array(piece, { maxLength: 30, size: "max" }).map((all) => all.join(""));
 
-test("packing after every lexeme changes no node, position or error", () => {
-  fc.assert(
+test("packing after every lexeme changes no node, position or error", async () => {
+  await fc.assert(
     fc.property(fc.oneof(edited, arbitrary), (text) => {
       expect(compose(text, true)).toBe(compose(text, false));
     }),

@@ -1,5 +1,5 @@
 import { posix, win32 } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { folderOf, lastPart, resolvePath } from "./paths.ts";
 
@@ -14,8 +14,8 @@ const roots = ["C:\\", "c:/", "D:\\", "\\\\server\\share\\", "//wsl$/Debian/"];
 const directory = below(...roots).map((path) => win32.resolve(path));
 const options = { numRuns: 1000, seed: 68 };
 
-test("in a Windows directory, paths resolve as with path.win32", () => {
-  fc.assert(
+test("in a Windows directory, paths resolve as with path.win32", async () => {
+  await fc.assert(
     fc.property(directory, below("", "", "/", "\\", ...roots), (folder, path) => {
       expect(resolvePath(folder, path)).toBe(win32.resolve(folder, path));
       expect(folderOf(folder)).toBe(win32.dirname(folder));
@@ -25,8 +25,8 @@ test("in a Windows directory, paths resolve as with path.win32", () => {
   );
 });
 
-test("a path can be relative to the home directory or to the same drive", () => {
-  fc.assert(
+test("a path can be relative to the home directory or to the same drive", async () => {
+  await fc.assert(
     fc.property(directory, relative, (home, path) => {
       for (const start of ["~/", "~\\"])
         expect(resolvePath("C:\\shop", start + path, home)).toBe(win32.resolve(home, path));
@@ -36,8 +36,8 @@ test("a path can be relative to the home directory or to the same drive", () => 
   );
 });
 
-test("in a Linux directory, a backslash is part of a name", () => {
-  fc.assert(
+test("in a Linux directory, a backslash is part of a name", async () => {
+  await fc.assert(
     fc.property(below("/"), below("", "~\\"), (folder, path) => {
       const whole = posix.resolve(folder, path);
       expect(resolvePath(folder, path, "/me")).toBe(whole);

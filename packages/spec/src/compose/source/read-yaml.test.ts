@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { toRaw } from "../shape/raw.ts";
 import { Problems } from "./problems.ts";
@@ -162,10 +162,10 @@ describe("YAML beyond the 1.2 grammar", () => {
     expect(last instanceof Map && last.get("s")).toEqual(new Map([["a", value]]));
   });
 
-  test("keeps values and exact positions when brackets and quotes span lines", () => {
+  test("keeps values and exact positions when brackets and quotes span lines", async () => {
     const gap = fc.constantFrom(" ", "\n", "\n ", "\n\t", "\n    ", "\r\n", "\r", "#c\n", "\n#c\n");
     const item = fc.tuple(gap, fc.constantFrom('"', "'"), fc.constantFrom(" ", "\n", "\n  "));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(item), gap, (items, last) => {
         const written = items.map(
           ([before, quote, inner]) => `${before}${quote}x${inner}y${quote},`,
@@ -188,7 +188,7 @@ describe("YAML beyond the 1.2 grammar", () => {
 });
 
 describe("a file", () => {
-  test("with arbitrary text is parsed or rejected", () => {
+  test("with arbitrary text is parsed or rejected", async () => {
     const piece = fc.constantFrom(
       ..."ab:-[]{}&*!|>'\"#%@`,? \n\t\r\\\u00a0",
       "<<",
@@ -196,7 +196,7 @@ describe("a file", () => {
       "  ",
     );
     const texts = fc.array(piece, { maxLength: 30 }).map((pieces) => pieces.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const lines = text.split(/\r\n|\r|\n/).length;
         for (const fault of read(text).faults) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { surveyYaml } from "./survey-yaml.ts";
@@ -11,13 +11,13 @@ function countValues(text: string): number {
   return count;
 }
 
-test("counts each value of a document once, in block and flow style", () => {
+test("counts each value of a document once, in block and flow style", async () => {
   const sizeOf = (value: unknown): number =>
     typeof value === "object" && value !== null
       ? Object.values(value).reduce((sum: number, part) => sum + sizeOf(part), 1)
       : 1;
   const styles = fc.constantFrom("block" as const, "flow" as const);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), styles, (value, collectionStyle) => {
       expect(countValues(stringify(value, { collectionStyle }))).toBe(sizeOf(value));
     }),

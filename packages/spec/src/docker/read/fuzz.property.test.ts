@@ -1,7 +1,7 @@
 // Whatever a client sends is read or refused, and what was read can be stored.
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, MessageTypes } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { messageArbitrary } from "../../../../../test/lib/specs/random-message.ts";
 import type { Parsed } from "../../template/parsed.ts";
@@ -23,8 +23,8 @@ import { readVolumeSpec } from "./volume-spec.ts";
 
 const newest = { apiVersion: 52 };
 
-test("the JSON parser agrees with JSON.parse", () => {
-  fc.assert(
+test("the JSON parser agrees with JSON.parse", async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       const result = parseJson(text);
       expect(result.ok && toNumbers(result.value)).toEqual(JSON.parse(text));
@@ -33,10 +33,10 @@ test("the JSON parser agrees with JSON.parse", () => {
   );
 });
 
-test("invalid JSON is rejected", () => {
+test("invalid JSON is rejected", async () => {
   const characters = [...'{}[]:,"\\ \n0123456789.-+eEunltrfasx\u0001é', "null", "true", '"a"'];
   const texts = fc.array(fc.constantFrom(...characters), { minLength: 1, maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (parts) => {
       const text = parts.join("");
       // Go does not mind brackets that close nothing.
@@ -114,8 +114,8 @@ test.each([
   ["a secret", damaged("SecretSpec", toSecretSpec)],
   ["a config", damaged("ConfigSpec", toConfigSpec)],
   ["a swarm", damaged("ClusterSpec", toSwarmSpec)],
-])("corrupt JSON of %s is parsed or rejected", (_, arbitrary) => {
-  fc.assert(
+])("corrupt JSON of %s is parsed or rejected", async (_, arbitrary) => {
+  await fc.assert(
     fc.property(arbitrary, (json) => {
       checkStorable("ServiceSpec", readServiceSpec, json);
       checkStorable("NodeSpec", readNodeSpec, json);

@@ -1,7 +1,7 @@
 // Whatever is stored, a client that posts what it was shown changes nothing.
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, MessageTypes, Mount, ServiceSpec } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { messageArbitrary } from "../../../../../test/lib/specs/random-message.ts";
 import type { Parsed } from "../../template/parsed.ts";
@@ -36,17 +36,17 @@ function reorder(json: JsonValue): JsonValue {
   return Object.fromEntries(entries.reverse());
 }
 
-function checkUnchanged<Name extends keyof MessageTypes>(
+async function checkUnchanged<Name extends keyof MessageTypes>(
   name: Name,
   write: (spec: MessageTypes[Name]) => TemplateFields,
   read: (
     json: JsonValue,
     request: SpecRequest<MessageTypes[Name]>,
   ) => Parsed<DeepPartial<MessageTypes[Name]>>,
-): void {
+): Promise<void> {
   const codec = getCodec(name);
   const specs = messageArbitrary(name, { depthMax: 6, exact: true });
-  fc.assert(
+  await fc.assert(
     fc.property(specs, apiVersions, (parts, apiVersion) => {
       const stored = codec.create(parts as DeepPartial<MessageTypes[Name]>);
       const result = read(reorder(toJson(write(stored))), { apiVersion, stored });
@@ -85,8 +85,8 @@ function setAt(
   return { ...fields, [name]: rest.length === 0 ? value : setAt(fields[name] ?? {}, rest, value) };
 }
 
-test("changing one field of a service changes no other", () => {
-  fc.assert(
+test("changing one field of a service changes no other", async () => {
+  await fc.assert(
     fc.property(services, fc.stringMatching(/^[a-z]{9}$/), (stored, word) => {
       const { task } = stored;
       fc.pre(task.container !== undefined);
@@ -121,12 +121,12 @@ function shownMounts(stored: ServiceSpec): readonly JsonValue[] {
   return ((container as JsonObject)["Mounts"] ?? []) as readonly JsonValue[];
 }
 
-test("a parsed spec round-trips through its own JSON", () => {
+test("a parsed spec round-trips through its own JSON", async () => {
   const read = (spec: ServiceSpec): Parsed<DeepPartial<ServiceSpec>> =>
     readServiceSpec(toJson(toServiceSpec(spec)), { apiVersion: 52 });
   const codec = getCodec("ServiceSpec");
   let readable = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       messageArbitrary("ServiceSpec", { depthMax: 6, exact: true, named: true }),
       (parts) => {

@@ -5,7 +5,7 @@ import {
   parseDuration,
   parseUlimit,
 } from "@swarmkit/spec/parse";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { splitList } from "./csv.ts";
 import { parseGenericResources } from "./generic-resources.ts";
@@ -13,9 +13,9 @@ import { parsePort } from "./port.ts";
 import { parseTmpfsList } from "./tmpfs.ts";
 import { parseWholeNumber } from "./whole-number.ts";
 
-test("a quoted list round-trips", () => {
+test("a quoted list round-trips", async () => {
   const quote = (text: string): string => `"${text.replaceAll('"', '""')}"`;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: fc.constantFrom("a", ",", '"', "\n", " ") })),
       (items) => {
@@ -25,10 +25,10 @@ test("a quoted list round-trips", () => {
   );
 });
 
-test("a formatted duration round-trips", () => {
+test("a formatted duration round-trips", async () => {
   const seconds = fc.integer({ min: 0, max: 9_223_372_035 });
   const nanos = fc.integer({ min: 0, max: 999_999_999 });
-  fc.assert(
+  await fc.assert(
     fc.property(seconds, nanos, (wholeSeconds, rest) => {
       const duration = { seconds: wholeSeconds, nanos: rest };
       expect(parseDuration(formatDuration(duration))).toEqual({ ok: true, value: duration });
@@ -36,8 +36,8 @@ test("a formatted duration round-trips", () => {
   );
 });
 
-test("CPU values are exact to nine decimal places", () => {
-  fc.assert(
+test("CPU values are exact to nine decimal places", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 9_000_000 }), fc.nat(999_999_999), (whole, places) => {
       const text = `${whole}.${String(places).padStart(9, "0")}`;
       expect(parseCpus(text)).toEqual({ ok: true, value: whole * 1e9 + places });
@@ -45,7 +45,7 @@ test("CPU values are exact to nine decimal places", () => {
   );
 });
 
-test("parsers never throw, and every error has a reason and a remedy", () => {
+test("parsers never throw, and every error has a reason and a remedy", async () => {
   const parsers = [
     parseBytes,
     parseCpus,
@@ -58,7 +58,7 @@ test("parsers never throw, and every error has a reason and a remedy", () => {
     (text: string) => parseTmpfsList([text]),
   ];
   const unit = fc.constantFrom(...'0189.-+/:=,"smhgkbe \n§µ');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.string({ unit })), (text) => {
       for (const parse of parsers) {
         const parsed = parse(text);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   afterProgram,
@@ -128,8 +128,8 @@ const rules = {
 const sign = fc.constantFrom(...`aB1=,:/"'([{}])\`.- \n`);
 const anyText = fc.oneof(fc.string({ unit: sign }), fc.string({ unit: "grapheme" }));
 
-test.each(Object.entries(rules))("%s loses no character of any text", (_, rule) => {
-  fc.assert(
+test.each(Object.entries(rules))("%s loses no character of any text", async (_, rule) => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       const parsed = rule(text);
       expect(parsed.ok).toBe(true);
@@ -140,14 +140,14 @@ test.each(Object.entries(rules))("%s loses no character of any text", (_, rule) 
   );
 });
 
-test("lists of plain variables and labels are still split at commas", () => {
+test("lists of plain variables and labels are still split at commas", async () => {
   const name = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_.-]{0,5}$/);
   const value = fc.stringMatching(/^[A-Za-z0-9:/=_. -]{0,6}$/);
   const pairs = fc.array(
     fc.tuple(name, value).map((pair) => pair.join("=")),
     { minLength: 1 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, (items) => {
       for (const rule of [beforeVariables, beforeKeys]) {
         const parsed = rule(items.join(","));

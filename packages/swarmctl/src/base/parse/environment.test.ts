@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fillVariables, parseEnvironmentFile, parseVariables } from "./environment.ts";
 
@@ -37,8 +37,8 @@ describe("an env file", () => {
     }
   });
 
-  test("with arbitrary bytes is parsed or rejected", () => {
-    fc.assert(
+  test("with arbitrary bytes is parsed or rejected", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const parsed = parseEnvironmentFile(bytes);
         if (parsed.ok)

@@ -1,6 +1,6 @@
 import type { DeepPartial, Mount } from "@swarmkit/proto/types";
 import type { Parsed } from "@swarmkit/spec/parse";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseLongMount } from "./long-mount.ts";
 import { parseBind, parseNpipe, parseVolume } from "./mount.ts";
@@ -135,7 +135,7 @@ describe("Docker's long syntax", () => {
   });
 });
 
-test("parsers never throw, and no target includes an option suffix", () => {
+test("parsers never throw, and no target includes an option suffix", async () => {
   const piece = fc.constantFrom(
     "/srv",
     "/data",
@@ -155,7 +155,7 @@ test("parsers never throw, and no target includes an option suffix", () => {
     fc.string(),
     fc.array(piece).map((pieces) => pieces.join("")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => {
       for (const parse of [parseBind, parseVolume, parseLongMount]) {
         const parsed = parse(given);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parsePublish, type WantedPort } from "./publish.ts";
 
@@ -48,9 +48,9 @@ test.each([
   expect(read(text)).toMatch(why);
 });
 
-test("the parser never throws, and every parsed port is in range", () => {
+test("the parser never throws, and every parsed port is in range", async () => {
   const text = fc.string({ unit: fc.constantFrom(..."0189:-/=,tcpudargeholis ") });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => {
       const parsed = parsePublish(given);
       if (!parsed.ok) return;

@@ -1,5 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseFilters } from "../../base/parse/filters.ts";
 import { filterObjects } from "./filter-key.ts";
@@ -11,9 +11,9 @@ import { narrowTasks, taskKeys } from "./keys/task.ts";
 
 const keys = [clusterKeys, networkKeys, nodeKeys, secretKeys, serviceKeys, taskKeys, volumeKeys];
 
-test("filters round-trip in their original order", () => {
+test("filters round-trip in their original order", async () => {
   const pair = fc.tuple(fc.constantFrom("id", "label", "name"), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pair), (pairs) => {
       const items = pairs.map(([key, value]) => ` ${key.toUpperCase()} =${value}\t`);
       const values = Map.groupBy(pairs, ([key]) => key);
@@ -26,7 +26,7 @@ test("filters round-trip in their original order", () => {
   );
 });
 
-test("arbitrary input is rejected with a reason, or can filter any list", () => {
+test("arbitrary input is rejected with a reason, or can filter any list", async () => {
   const names = [...new Set(keys.flatMap((record) => Object.keys(record))), "constructor", "x"];
   const value = fc.oneof(
     fc.string(),
@@ -38,7 +38,7 @@ test("arbitrary input is rejected with a reason, or can filter any list", () => 
   );
   const node = getCodec("Node").create({ id: "n1", description: { hostname: "(a" } });
   const network = getCodec("Network").create({ id: "x1", spec: { annotations: { name: "a(" } } });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item, { maxLength: 4 }), fc.constantFrom(...keys), (items, record) => {
       const filters = parseFilters(items, record);
       if (!filters.ok) {

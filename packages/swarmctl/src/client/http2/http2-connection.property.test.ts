@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FrameServer } from "../../testing/frame-server.ts";
 import { flags, frameTypes, writeFrame } from "./frames.ts";
@@ -51,7 +51,7 @@ test("a response is the same however its bytes are split", async () => {
   expect(whole).toMatchObject({ text: Buffer.from("onetwo").toString("hex"), error: undefined });
   const cuts = fc.array(fc.nat(conversation.length), { maxLength: 40 });
   await fc.assert(
-    fc.asyncProperty(cuts, async (unsorted) => {
+    fc.property(cuts, async (unsorted) => {
       const ends = [...unsorted, conversation.length].sort((left, right) => left - right);
       const pieces = ends.map((end, index) => conversation.subarray(ends[index - 1] ?? 0, end));
       expect(await answerOf(pieces)).toEqual(whole);
@@ -67,7 +67,7 @@ test("whatever a server sends, a call ends with a response or an error", async (
     .map((parts) => writeFrame(...parts));
   const piece = fc.oneof(anyFrame, fc.constantFrom(...frames), fc.uint8Array({ maxLength: 30 }));
   await fc.assert(
-    fc.asyncProperty(fc.array(piece, { maxLength: 12 }), fc.boolean(), async (pieces, isRude) => {
+    fc.property(fc.array(piece, { maxLength: 12 }), fc.boolean(), async (pieces, isRude) => {
       const { error } = await answerOf(isRude ? pieces : [...frames.slice(0, 1), ...pieces]);
       if (error !== undefined) expect(error).toBeInstanceOf(Http2Error);
     }),

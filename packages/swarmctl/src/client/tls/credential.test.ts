@@ -1,5 +1,5 @@
 import { createHash, X509Certificate } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatCredential, parseCredential } from "./credential.ts";
 import { createKeyCertificate, createUserKey, findKeyId } from "./user-key.ts";
@@ -8,9 +8,9 @@ const credential = { key: createUserKey(), addresses: ["a.example:4243", "[fd00:
 const line = formatCredential(credential);
 const position = fc.nat(line.length - 1);
 
-test("a credential is one word, and survives whitespace anywhere", () => {
+test("a credential is one word, and survives whitespace anywhere", async () => {
   expect(line).toMatch(/^SWMCRED-1-[\w-]+$/);
-  fc.assert(
+  await fc.assert(
     fc.property(position, fc.constantFrom(" ", "\n", "\r\n", "\t"), (at, space) => {
       const wrapped = `${space}${line.slice(0, at)}${space}${line.slice(at)}${space}`;
       expect(parseCredential(wrapped)).toEqual({ ok: true, value: credential });
@@ -18,7 +18,7 @@ test("a credential is one word, and survives whitespace anywhere", () => {
   );
 });
 
-test("truncated or arbitrary input is refused in words that do not depend on it", () => {
+test("truncated or arbitrary input is refused in words that do not depend on it", async () => {
   const encode = (json: string): string => `SWMCRED-1-${Buffer.from(json).toString("base64url")}`;
   const texts = fc.oneof(
     position.map((at) => line.slice(0, at)),
@@ -31,7 +31,7 @@ test("truncated or arbitrary input is refused in words that do not depend on it"
   const why = expect.stringMatching(
     /^it (?:does not start with SWMCRED-1-|is incomplete or damaged)$/,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       expect(parseCredential(text)).toMatchObject({ ok: false, why });
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { printFacts } from "../../testing/fake-host.ts";
 import { checkHost } from "../doctor/check-host.ts";
@@ -20,9 +20,9 @@ const line = fc.oneof(
   fc.string(),
 );
 
-test("arbitrary host output is parsed and checked, and yields no invalid number", () => {
+test("arbitrary host output is parsed and checked, and yields no invalid number", async () => {
   expect(keys.length).toBeGreaterThan(20);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 60 }), (lines) => {
       const facts = readHostFacts(lines.join("\n"));
       for (const value of Object.values(facts)) {
@@ -38,10 +38,10 @@ test("arbitrary host output is parsed and checked, and yields no invalid number"
   );
 });
 
-test("truncated output yields no fact that the full output lacks", () => {
+test("truncated output yields no fact that the full output lacks", async () => {
   const output = printFacts();
   const whole = readHostFacts(output);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(output.length), (length) => {
       const cut = output.slice(0, output.lastIndexOf("\n", length) + 1);
       const facts = readHostFacts(cut);

@@ -3,7 +3,7 @@
 import { EventEmitter, once } from "node:events";
 import { getCodec } from "@swarmkit/proto";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import stringWidth from "string-width";
 import { expect, onTestFinished, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../../testing/builders.ts";
@@ -358,7 +358,7 @@ test("every screen fits the terminal and has no control characters, for any keys
     name: fc.string({ unit, maxLength: 40, size: "max" }),
     presses: fc.array(fc.constantFrom(...keys), { minLength: 15 }),
   });
-  const property = fc.asyncProperty(scene, async ({ columns, rows, name, presses }) => {
+  const property = fc.property(scene, async ({ columns, rows, name, presses }) => {
     const tasks = [aTask(name, 1, { status: { state: "FAILED", err: name } })];
     const session = new FakeSession({ nodes: [aNode(name)], services: [aService(name)], tasks });
     const { press, stop } = start({ session, columns, rows });

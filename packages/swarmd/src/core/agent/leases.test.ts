@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type LeaseInput, Leases } from "./leases.ts";
 
@@ -48,14 +48,16 @@ function respond(response: Response | undefined, sentAt: number): [number, Lease
   return [[sentAt + response.steps * stepMs, { type, sentAt, grants }]];
 }
 
-test("a lease counts from its request, expires on time and is never revived", () => {
+test("a lease counts from its request, expires on time and is never revived", async () => {
   const responses = fc.array(aResponse(300), { maxLength: 30, size: "max" });
-  fc.assert(fc.property(responses, (all) => void run(all)));
+  await fc.assert(fc.property(responses, (all) => void run(all)));
 });
 
-test("one slow manager out of five keeps a lease", () => {
+test("one slow manager out of five keeps a lease", async () => {
   const others = fc.array(aResponse(60), { maxLength: 4 });
-  fc.assert(fc.property(others, (it) => !run([...it, { kind: "granted", steps: 60 }]).hasExpired));
+  await fc.assert(
+    fc.property(others, (it) => !run([...it, { kind: "granted", steps: 60 }]).hasExpired),
+  );
 });
 
 test("a node renews five times per lease, and at most four times a second after failures", () => {

@@ -3,7 +3,7 @@ import type { Task, TaskStatus } from "@swarmkit/proto/types";
 import { toDuration } from "@swarmkit/spec";
 import { isAvailable } from "@swarmkit/spec/health";
 import { stickyVolumesPolicy, stopAfterPolicy } from "@swarmkit/spec/policies";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aNode, aTask, testEpoch } from "../../testing/builders.ts";
 import { AgentCore, type AgentEffect, type AgentInput } from "./agent-core.ts";
@@ -120,7 +120,7 @@ const runs = fc.array(
   }),
 );
 
-test("a task restarts exactly when its node is isolated and its restart policy says so", () => {
+test("a task restarts exactly when its node is isolated and its restart policy says so", async () => {
   const property = fc.property(policies, runs, (policy, lives) => {
     const { condition, delayMs, maxAttempts, windowMs } = policy;
     const restart = {
@@ -154,7 +154,7 @@ test("a task restarts exactly when its node is isolated and its restart policy s
       restarts.push(host.now);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 const bind = { type: "BIND", source: "/srv/data", target: "/data" } as const;

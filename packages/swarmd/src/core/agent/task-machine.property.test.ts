@@ -1,6 +1,6 @@
 import type { TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aTask, testEpoch } from "../../testing/builders.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
@@ -125,8 +125,8 @@ class World {
 
 const firstStates = fc.constantFrom<TaskState>("ASSIGNED", "PREPARING", "READY", "RUNNING");
 
-test("states are monotonic, one call is in flight at a time, and a stop always ends the task", () => {
-  fc.assert(
+test("states are monotonic, one call is in flight at a time, and a stop always ends the task", async () => {
+  await fc.assert(
     fc.property(firstStates, moves, (state, script) => {
       const world = new World(state);
       for (const move of script) world.play(move);
@@ -138,8 +138,8 @@ test("states are monotonic, one call is in flight at a time, and a stop always e
   );
 });
 
-test("removal always cleans up everything", () => {
-  fc.assert(
+test("removal always cleans up everything", async () => {
+  await fc.assert(
     fc.property(firstStates, moves, (state, script) => {
       const world = new World(state);
       for (const move of script) world.play(move);

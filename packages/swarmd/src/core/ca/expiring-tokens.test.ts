@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { findCluster } from "@swarmkit/spec/swarm-state";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
@@ -58,7 +58,7 @@ const step = fc.record({
   number: fc.integer({ min: 1, max: 3 }),
 });
 
-test("a token admits a new key exactly while it is active, and a known key always", () => {
+test("a token admits a new key exactly while it is active, and a known key always", async () => {
   const property = fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), (steps) => {
     const { call, context, create, harness } = createWorld();
     const models = [];
@@ -110,7 +110,7 @@ test("a token admits a new key exactly while it is active, and a known key alway
     const stored = JSON.stringify(harness.commits.map(({ events }) => events));
     for (const { token } of models) expect(stored).not.toContain(token.slice(-25));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 // Random promotions and demotions while certificates are on their way: whatever the order, a node ends up with
 // the role that the swarm wants, soon after the last change, and asks no more from then on.
 import type { NodeRole } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Millis } from "../lib/time.ts";
 import {
@@ -22,12 +22,13 @@ const changes = fc.array(fc.record({ afterMs: delay(4000), newsMs: delay(delayMs
   minLength: 1,
   maxLength: 8,
 });
-const answers = fc.infiniteStream(
+const answers = fc.iterator(
   fc.record({ issueMs: delay(delayMs.answer), returnMs: delay(delayMs.answer) }),
+  { minLength: Number.POSITIVE_INFINITY },
 );
 
-test("a node converges on the last role that the swarm assigned", () => {
-  fc.assert(
+test("a node converges on the last role that the swarm assigned", async () => {
+  await fc.assert(
     fc.property(changes, answers, (history, delays) => {
       const swarm = new RoleHistory(history);
       const schedule = new RenewalSchedule(certificate("WORKER"), { prng: () => 0.5 });

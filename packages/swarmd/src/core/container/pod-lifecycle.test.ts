@@ -1,5 +1,5 @@
 import { mainRole } from "@swarmkit/spec/pods";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   describeFailure,
@@ -28,7 +28,7 @@ test("waits for health before a start only where a sidecar asks for it", () => {
   );
 });
 
-test("stopping the other containers never changes a task's result", () => {
+test("stopping the other containers never changes a task's result", async () => {
   const members = [main, side, member("other", "SIDECAR")];
   const codes = fc.array(fc.constantFrom(0, 1, 143), { minLength: 3, maxLength: 3 });
   const property = fc.property(
@@ -44,7 +44,7 @@ test("stopping the other containers never changes a task's result", () => {
       expect(hasCompletedEarly(states, false)).toBe(false);
     },
   );
-  fc.assert(property, { seed: 66 });
+  await fc.assert(property, { seed: 66 });
 });
 
 test("notices a main container that was restarted after its sidecars started", () => {
@@ -52,7 +52,7 @@ test("notices a main container that was restarted after its sidecars started", (
   expect([4, 5, 6].map((ms) => hasLostNetwork(at(ms)))).toEqual([false, false, true]);
 });
 
-test("quotes a bounded number of whole lines", () => {
+test("quotes a bounded number of whole lines", async () => {
   const property = fc.property(
     fc.array(fc.nat(3000), { minLength: 1, maxLength: 30 }),
     (lengths) => {
@@ -62,5 +62,5 @@ test("quotes a bounded number of whole lines", () => {
       expect(quoted).toMatch(/^(?:(?:<x*>|\(long line omitted\))\n?){1,10}$/);
     },
   );
-  fc.assert(property, { seed: 66 });
+  await fc.assert(property, { seed: 66 });
 });

@@ -1,5 +1,5 @@
 import { countTasks } from "@swarmkit/spec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
@@ -88,8 +88,8 @@ function countAnew({ view }: ComponentHarness): object {
   return { counts: listed.filter(({ running, wanted }) => running + wanted > 0) };
 }
 
-test("incremental counts equal a full recount", () => {
-  fc.assert(
+test("incremental counts equal a full recount", async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
       const { counter, harness } = aWorld();
       for (const one of changes) {

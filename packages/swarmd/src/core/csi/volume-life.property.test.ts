@@ -2,7 +2,7 @@
 // fail, nodes that take their time, and new leaders.
 import type { Task, Volume } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aNode, aTask, aVolume } from "../../testing/builders.ts";
 import { ComponentHarness, type Participant } from "../../testing/component-harness.ts";
@@ -196,8 +196,8 @@ class World {
   }
 }
 
-test("volumes follow their tasks, respect their access mode, and end up unpublished", () => {
-  fc.assert(
+test("volumes follow their tasks, respect their access mode, and end up unpublished", async () => {
+  await fc.assert(
     fc.property(fc.array(steps, { minLength: 30, maxLength: 60 }), (history) => {
       const world = new World();
       for (const step of history) {

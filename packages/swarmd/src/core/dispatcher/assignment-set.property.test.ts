@@ -1,7 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Assignment, AssignmentsMessage, Task, TaskState } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
@@ -105,8 +105,8 @@ class World {
   }
 }
 
-test("a node gets exactly the secrets and configs of its tasks, before the tasks", () => {
-  fc.assert(
+test("a node gets exactly the secrets and configs of its tasks, before the tasks", async () => {
+  await fc.assert(
     fc.property(fc.array(steps, { maxLength: 40 }), (history) => {
       const world = new World();
       for (const step of history) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Filters, matchesPart, matchesPrefix, readFilters, readLabels } from "./filters.ts";
 
@@ -41,13 +41,13 @@ test("too many filter values are rejected", () => {
   expect(readFilters(JSON.stringify({ name: names.slice(1) }))).toMatchObject({ ok: true });
 });
 
-test("any text yields filters or an error", () => {
+test("any text yields filters or an error", async () => {
   const text = fc.oneof(
     fc.string(),
     fc.json(),
     fc.dictionary(fc.string(), fc.jsonValue()).map(toText),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => {
       const outcome = readFilters(given);
       if (!outcome.ok) return outcome.message.length < 200;
@@ -56,9 +56,9 @@ test("any text yields filters or an error", () => {
   );
 });
 
-test("both filter formats are equivalent", () => {
+test("both filter formats are equivalent", async () => {
   const words = fc.dictionary(fc.string(), fc.uniqueArray(fc.string()));
-  fc.assert(
+  await fc.assert(
     fc.property(words, (lists) => {
       const sets = Object.entries(lists).map(([key, values]) => [
         key,

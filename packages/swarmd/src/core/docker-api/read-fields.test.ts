@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { CreateBody } from "./create-body.ts";
 import { createFields } from "./create-fields.ts";
@@ -64,7 +64,7 @@ test.each([
   expect(() => read(text)).toThrow(message);
 });
 
-test("any JSON value in a field is either rejected or safe for placement to read", () => {
+test("any JSON value in a field is either rejected or safe for placement to read", async () => {
   const names = Object.keys(createFields["HostConfig"]?.fields ?? {});
   const host = fc.dictionary(fc.constantFrom(...names, "__proto__"), fc.jsonValue(), {
     maxKeys: 2,
@@ -75,5 +75,5 @@ test("any JSON value in a field is either rejected or safe for placement to read
     const readers = [expectsClientHost, hostPorts, sharedContainers, volumeNames];
     return readers.every((reader) => reader(outcome.value.body.HostConfig ?? {}) !== undefined);
   });
-  fc.assert(property, { numRuns: 2000 });
+  await fc.assert(property, { numRuns: 2000 });
 });

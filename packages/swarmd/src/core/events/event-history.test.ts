@@ -16,7 +16,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService, aTask, testEpoch } from "../../testing/builders.ts";
 import { explainFailure } from "../gateway/explain-failure.ts";
@@ -134,7 +134,7 @@ test("a manager that applies the log later derives the same events, including th
   expect(follower.list().events.map(({ timeMs }) => timeMs)).toEqual([testEpoch, leader.now]);
 });
 
-test("pages and the newest events are in commit order across categories and segments", () => {
+test("pages and the newest events are in commit order across categories and segments", async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 150 }), { minLength: 25, maxLength: 40 });
   const property = fc.property(sizes, fc.integer({ min: 1, max: 1000 }), (counts, newest) => {
     const world = new World();
@@ -159,7 +159,7 @@ test("pages and the newest events are in commit order across categories and segm
     expect(all.map(({ objectId }) => objectId)).toEqual(expected);
     expect(world.list({ newest }).events).toEqual(all.slice(-newest));
   });
-  fc.assert(property, { numRuns: 4, seed: 1 });
+  await fc.assert(property, { numRuns: 4, seed: 1 });
 });
 
 test("a flood of task events displaces neither service events nor failures", () => {
@@ -258,7 +258,7 @@ test.each([{ newest: 1001 }, { kinds: ["tasks"] }, { actions: ["die"] }, { since
   },
 );
 
-test("any text survives in a single line", () => {
+test("any text survives in a single line", async () => {
   const property = fc.property(fc.string({ unit: "binary-ascii" }), (text) => {
     const event = getCodec("SwarmEvent").create({
       name: text,
@@ -267,10 +267,10 @@ test("any text survives in a single line", () => {
     });
     expect(toEventLine(event).split("\n").map(parseEventLine)).toEqual([event]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test("a malformed segment becomes a gap", () => {
+test("a malformed segment becomes a gap", async () => {
   const property = fc.property(fc.oneof(fc.json(), fc.string()), (text) => {
     const world = new World();
     const segment = {
@@ -286,7 +286,7 @@ test("a malformed segment becomes a gap", () => {
     );
     expect(world.list()).toMatchObject({ events: [], gaps: [{ version: 2 }] });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test("an update names what it changed, and a write that changes nothing is no event", () => {

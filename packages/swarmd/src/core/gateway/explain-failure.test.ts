@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { explainFailure } from "./explain-failure.ts";
 
@@ -33,10 +33,10 @@ test("a message of 4,000 characters is kept, and its link stays separate", () =>
   expect(explain(`Visit ${link}y`).split(" ")).toContain(`${link}...`);
 });
 
-test("any failure becomes one printable line of bounded length", () => {
+test("any failure becomes one printable line of bounded length", async () => {
   const unit = fc.constantFrom("a", "\n", "\u001b", "\u009b", "\u202e", "😀", "b".repeat(999));
   const text = fc.string({ unit, maxLength: 40, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (type, detail) => {
       expect(explainFailure(host, { type, detail })).toMatch(/^[ -~😀\ufffd]{1,4200}$/u);
     }),

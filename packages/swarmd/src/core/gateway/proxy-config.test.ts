@@ -1,5 +1,5 @@
 import { parseRoute } from "@swarmkit/spec/gateway";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ProxyState, toProxyConfig } from "./proxy-config.ts";
 
@@ -21,7 +21,7 @@ function toRules(routes: ProxyState["routes"]): readonly string[] {
   return Object.values(routers).flatMap(({ rule, tls }) => (tls ? [rule] : []));
 }
 
-test("no text becomes rule or template syntax", () => {
+test("no text becomes rule or template syntax", async () => {
   const word = fc.string({
     unit: fc.constantFrom(...'aaaabbb1./-`(){}|&"\\\n $*:@'),
     maxLength: 5,
@@ -36,7 +36,7 @@ test("no text becomes rule or template syntax", () => {
       /^\(Host\(`[\w.-]+`\)\)( && \(Path\(`[\w./@-]+`\) \|\| PathPrefix\(`[\w./@-]+`\)\))?$/,
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 3000 });
+  await fc.assert(property, { seed: 1, numRuns: 3000 });
   expect(acceptedCount).toBeGreaterThan(50);
 });
 

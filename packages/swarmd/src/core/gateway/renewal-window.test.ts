@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { testEpoch } from "../../testing/builders.ts";
 import {
@@ -42,7 +42,7 @@ function prepare(fingerprint = "80000000") {
   };
 }
 
-test("a certificate is renewed within the latest window, and after two thirds at the latest", () => {
+test("a certificate is renewed within the latest window, and after two thirds at the latest", async () => {
   const window = fc.tuple(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 1, max: 30 }));
   const windows = fc.array(window, { minLength: 1, maxLength: 4 });
   const property = fc.property(fc.nat(2 ** 32 - 1), windows, (digest, all) => {
@@ -54,7 +54,7 @@ test("a certificate is renewed within the latest window, and after two thirds at
       expect(suggest(day(start), day(start + length))).toBe(false);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 test("certificates spread over a window by their fingerprints", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DeadlineQueue } from "./deadline-queue.ts";
 
@@ -41,13 +41,13 @@ it("stays correct when heavy churn triggers cleanup of stale entries", () => {
   expect(queue.takeDue(9999)).toEqual(["steady"]);
 });
 
-it("matches a plain map under random operations", () => {
+it("matches a plain map under random operations", async () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant("set" as const), key: fc.nat(4), at: fc.nat(50) }),
     fc.record({ kind: fc.constant("delete" as const), key: fc.nat(4) }),
     fc.record({ kind: fc.constant("take" as const), now: fc.nat(50) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const queue = new DeadlineQueue();
       const model = new Map<string, number>();

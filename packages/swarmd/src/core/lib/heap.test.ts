@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Heap } from "./heap.ts";
 
@@ -10,8 +10,8 @@ function drain(heap: Heap<number>): number[] {
   return items;
 }
 
-it("pops items in ascending order, whether built or pushed", () => {
-  fc.assert(
+it("pops items in ascending order, whether built or pushed", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer()), fc.array(fc.integer()), (initial, pushed) => {
       const heap = new Heap(ascending, [...initial]);
       for (const item of pushed) heap.push(item);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isEqual } from "./equal.ts";
 import { createIdSource, formatId, idEntropyBytes } from "./ids.ts";
@@ -13,13 +13,13 @@ describe("ids", () => {
     }
   });
 
-  test("an ID is the middle digits of the base-36 number, as in SwarmKit", () => {
+  test("an ID is the middle digits of the base-36 number, as in SwarmKit", async () => {
     const bytes = fc.uint8Array({ minLength: idEntropyBytes, maxLength: idEntropyBytes });
     const property = fc.property(bytes, (entropy) => {
       const number = BigInt(`0x${Buffer.from(entropy).toString("hex")}`) | (1n << 135n);
       expect(formatId(entropy)).toBe(number.toString(36).slice(1, 26));
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   test("different entropy gives a different ID", () => {
@@ -60,8 +60,8 @@ describe("the earliest of several timestamps", () => {
 });
 
 describe("protobuf timestamps", () => {
-  test("a whole millisecond round-trips", () => {
-    fc.assert(
+  test("a whole millisecond round-trips", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(2 ** 41), max: 2 ** 41 }), (ms) => {
         return Math.round(fromTimestamp(toTimestamp(ms))) === ms;
       }),
@@ -83,8 +83,8 @@ describe("equality", () => {
     expect(isEqual({ a: 1 }, { a: 1, b: null })).toBe(false);
   });
 
-  test("every value equals its copy, and differs from a modified copy", () => {
-    fc.assert(
+  test("every value equals its copy, and differs from a modified copy", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (left, right) => {
         const isSame = JSON.stringify(left) === JSON.stringify(right);
         return isEqual(left, structuredClone(left)) && (!isSame || isEqual(left, right));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { LogWorld } from "../../testing/log-world.ts";
@@ -45,8 +45,8 @@ const anAct: fc.Arbitrary<Act> = fc
     world.harness.advance(waitMs);
   });
 
-test("without follow, log streams always end and no subscription leaks, whatever nodes do", () => {
-  fc.assert(
+test("without follow, log streams always end and no subscription leaks, whatever nodes do", async () => {
+  await fc.assert(
     fc.property(fc.array(anAct, { maxLength: 30 }), (acts) => {
       const world = new LogWorld();
       const ids = nodeIds.map((id) => aNode({ id }));

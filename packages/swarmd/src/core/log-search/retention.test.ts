@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { chooseEvicted } from "./retention.ts";
 
@@ -12,7 +12,7 @@ const segments = fc
   );
 const sum = (all) => all.reduce((total, { bytes }) => total + bytes, 0);
 
-test("eviction meets the budget, keeps each service's newest logs, and spares a service within its share", () => {
+test("eviction meets the budget, keeps each service's newest logs, and spares a service within its share", async () => {
   const property = fc.property(segments, fc.nat(900), fc.nat(40), (all, bytesMax, countMax) => {
     const evicted = chooseEvicted(all, bytesMax, countMax);
     const kept = all.filter((segment) => !evicted.includes(segment));
@@ -26,5 +26,5 @@ test("eviction meets the budget, keeps each service's newest logs, and spares a 
       if (sum(own) <= bytesMax / 3 && own.length <= countMax / 3) expect(left).toEqual(own);
     }
   });
-  fc.assert(property, { seed: 65, numRuns: 500 });
+  await fc.assert(property, { seed: 65, numRuns: 500 });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCarriedNetwork, aMapOf, aNodePlace, aTaskPlace } from "../../testing/endpoint-world.ts";
 import { choosePaths, type Path } from "./paths.ts";
@@ -29,7 +29,7 @@ function start(nodes: number, hasTask: (index: number) => boolean, byGossip = fa
   return { dead, paths, reachability, run };
 }
 
-test("the verdict depends on the latest rounds, however long they take", () => {
+test("the verdict depends on the latest rounds, however long they take", async () => {
   // An answer, a missed round, or a round in which no probe can be sent.
   const history = fc.string({ unit: fc.constantFrom(..."a......x"), maxLength: 30, size: "max" });
   const property = fc.property(
@@ -46,7 +46,7 @@ test("the verdict depends on the latest rounds, however long they take", () => {
       expect(dead()).toEqual(pattern.test(rounds.replaceAll("x", "")) ? ["n1"] : []);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test.each([4699, 100, 2, 1])(

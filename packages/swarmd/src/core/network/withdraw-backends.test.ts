@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { withdrawFromBalancers, withdrawFromMesh } from "./withdraw-backends.ts";
 
-test("a withdrawal adds no backend, leaves one at least, and keeps each with its port", () => {
+test("a withdrawal adds no backend, leaves one at least, and keeps each with its port", async () => {
   const numbers = fc.subarray([1, 2, 3, 4]);
   const network = (all: number[]) => ({
     balancers: [{ address: "vip", targets: all.map(String) }],
@@ -16,5 +16,5 @@ test("a withdrawal adds no backend, leaves one at least, and keeps each with its
     expect(withdrawFromBalancers(network(before), network(after))).toEqual(network(kept));
     expect(withdrawFromMesh(mesh(before), mesh(after))).toEqual(mesh(kept));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,6 +1,6 @@
 // Random clusters and histories against a plain model that adds everything up anew.
 import type { Node, Resources, Task } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
@@ -45,8 +45,8 @@ type NodeShape = typeof nodeShape extends fc.Arbitrary<infer T> ? T : never;
 type ServiceShape = typeof serviceShape extends fc.Arbitrary<infer T> ? T : never;
 type Step = typeof stepShape extends fc.Arbitrary<infer T> ? T : never;
 
-it("never schedules a task that does not fit, and never leaves pending one that does", () => {
-  fc.assert(
+it("never schedules a task that does not fit, and never leaves pending one that does", async () => {
+  await fc.assert(
     fc.property(
       fc.array(nodeShape, { maxLength: 4 }),
       fc.array(serviceShape, { minLength: 3, maxLength: 3 }),
@@ -63,8 +63,8 @@ it("never schedules a task that does not fit, and never leaves pending one that 
   );
 });
 
-it("without constraints, a service's task counts per node differ by at most one", () => {
-  fc.assert(
+it("without constraints, a service's task counts per node differ by at most one", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 12 }),
       fc.array(fc.nat(9), { minLength: 1, maxLength: 6 }),

@@ -1,7 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareText, taskName } from "@swarmkit/spec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { aNode, aTask, testEpoch } from "../../testing/builders.ts";
 import { MemoryStore } from "./memory-store.ts";
@@ -100,8 +100,8 @@ function expectModel(view: ReadView, model: Model): void {
 }
 
 describe("a store under random transactions", () => {
-  test("matches a plain map in both roots, as do its followers and restored copies", () => {
-    fc.assert(
+  test("matches a plain map in both roots, as do its followers and restored copies", async () => {
+    await fc.assert(
       fc.property(operations, (ops) => {
         const store = new MemoryStore({ encodeAction });
         const follower = new MemoryStore({ encodeAction });
@@ -142,8 +142,8 @@ describe("a store under random transactions", () => {
     );
   });
 
-  test("answers every query as a scan would", () => {
-    fc.assert(
+  test("answers every query as a scan would", async () => {
+    await fc.assert(
       fc.property(fc.array(steps, { maxLength: 30 }), (done) => {
         const store = new MemoryStore({ encodeAction });
         write(store, { kind: "transact", steps: done }, 1);
@@ -153,8 +153,8 @@ describe("a store under random transactions", () => {
     );
   });
 
-  test("never mutates an existing view", () => {
-    fc.assert(
+  test("never mutates an existing view", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(steps, { maxLength: 5 }), { maxLength: 8 }), (rounds) => {
         const store = new MemoryStore({ encodeAction });
         const seen: { view: ReadView; all: readonly Task[]; byService: readonly Task[] }[] = [];
@@ -178,11 +178,11 @@ describe("a store under random transactions", () => {
   });
 });
 
-test("extends an entry with the kept transactions only, and leaves earlier entries unchanged", () => {
+test("extends an entry with the kept transactions only, and leaves earlier entries unchanged", async () => {
   const ending = fc.constantFrom("kept", "rejected", "thrown");
   const extension = fc.record({ done: fc.array(steps, { maxLength: 3 }), ending });
   const entries = fc.array(fc.array(extension, { maxLength: 6 }), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(entries, fc.boolean(), (all, commitsEarly) => {
       const store = new MemoryStore({ encodeAction });
       const follower = new MemoryStore({ encodeAction });
@@ -215,8 +215,8 @@ test("extends an entry with the kept transactions only, and leaves earlier entri
   );
 });
 
-test("finds each write by name at once, and rejects an existing ID without a trace", () => {
-  fc.assert(
+test("finds each write by name at once, and rejects an existing ID without a trace", async () => {
+  await fc.assert(
     fc.property(names, fc.array(steps, { maxLength: 20 }), (name, done) => {
       new MemoryStore({ encodeAction }).transact({ index: 1, now: testEpoch }, (tx) => {
         for (const step of done) {

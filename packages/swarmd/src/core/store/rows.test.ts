@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Rows } from "./rows.ts";
 
-test("rows match a plain array, and copies are isolated from later writes", () => {
+test("rows match a plain array, and copies are isolated from later writes", async () => {
   const writes = fc.array(fc.tuple(fc.nat(40_000), fc.option(fc.nat(), { nil: undefined })));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(writes, { maxLength: 8 }), (rounds) => {
       let rows = new Rows<number>();
       let model = new Map<number, number | undefined>();

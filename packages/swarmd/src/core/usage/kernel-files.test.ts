@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findContainerCgroups, parseCgroupMounts } from "./cgroup-paths.ts";
 import {
@@ -33,7 +33,7 @@ test.each([
   expect(findContainerCgroups("c1", membership, parseCgroupMounts(mountInfo))?.cpu.path).toBe(path);
 });
 
-test("damaged files give finite figures that are not negative", () => {
+test("damaged files give finite figures that are not negative", async () => {
   const samples = fc.constantFrom(
     stat,
     disks,
@@ -61,5 +61,5 @@ test("damaged files give finite figures that are not negative", () => {
       expect(findContainerCgroups("absent", text, parseCgroupMounts(text))).toBeUndefined();
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 2000 });
+  await fc.assert(property, { seed: 1, numRuns: 2000 });
 });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { getCodec } from "@swarmkit/proto";
 import { keyRecords } from "@swarmkit/spec/access";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster, aNode, testEpoch } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
@@ -245,9 +245,9 @@ class Model {
   }
 }
 
-test("exactly the keys that the model expects are valid, with its roles", () => {
+test("exactly the keys that the model expects are valid, with its roles", async () => {
   const succeeded = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { minLength: 20, maxLength: 60 }), (steps) => {
       const model = new Model();
       for (const step of steps) {

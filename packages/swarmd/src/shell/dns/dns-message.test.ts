@@ -1,5 +1,5 @@
 import { decode, encode, type OptAnswer, type Packet } from "dns-packet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   isFailure,
@@ -51,10 +51,10 @@ test("SERVFAIL and REFUSED are failures, and NXDOMAIN is an answer", () => {
   ]);
 });
 
-test("a damaged query is ignored or gets a response", () => {
+test("a damaged query is ignored or gets a response", async () => {
   const valid = encode(query);
   const changes = fc.array(fc.tuple(fc.nat(valid.length - 1), fc.nat(255)), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.nat(valid.length + 20), (bytes, length) => {
       const damaged = Buffer.from(valid);
       for (const [offset, value] of bytes) damaged[offset] = value;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { decode, encode, type OptAnswer, type Packet, type RecordType } from "dns-packet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
@@ -129,7 +129,7 @@ test("every damaged query gets one well-formed response, and nothing else gets a
     );
   const cut = fc.tuple(damaged, fc.nat(valid.length)).map(([bytes, end]) => bytes.subarray(0, end));
   const noise = fc.uint8Array({ maxLength: 1400, size: "max" }).map((bytes) => Buffer.from(bytes));
-  const property = fc.asyncProperty(fc.oneof(damaged, damaged, cut, noise), async (bytes) => {
+  const property = fc.property(fc.oneof(damaged, damaged, cut, noise), async (bytes) => {
     if (bytes.length < 12 || bytes.readUInt8(2) >= 0x80) {
       send(bytes);
       expect(decode(await udp(valid))).toMatchObject({ id: 7, rcode: "NOERROR" });

@@ -1,5 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeFrames, encodeFrame } from "./frames.ts";
 import { toRecords } from "./records.ts";
@@ -65,7 +65,7 @@ async function search(records, request = {}) {
 test("a search finds exactly the lines that a filter on the plain text finds", async () => {
   let foundCount = 0;
   const sizes = fc.constantFrom(61, 5000, 200_000);
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(line, { maxLength: 40, size: "max" }),
     query,
     sizes,
@@ -110,7 +110,7 @@ test("color codes neither hide nor produce a match, unless the text has one", as
   const code = fc.constantFrom("", "\u001b[31m", "\u001b[m\u001b[K", "\u001b[38:5:1m");
   const codes = fc.array(code, { minLength: 16, maxLength: 16 });
   const padding = fc.constantFrom(0, partLength - 3);
-  const property = fc.asyncProperty(codes, padding, async (between, length) => {
+  const property = fc.property(codes, padding, async (between, length) => {
     const colored = [...'ERROR: "payment"'].map((it, index) => it + between[index]).join("");
     const whole = `${"-".repeat(length)}\u001b[1m${colored}\n`;
     const bytes = Buffer.from(writeAsEngine({ whole, stream: "stdout", ms: 1 }).join(""));
@@ -133,7 +133,7 @@ test("each stream's bytes survive the conversion to records, wherever its lines 
     attrs: fc.constant([{ key: "time", value: "never" }]),
     timestamp: fc.constant(toTime(1)),
   });
-  const property = fc.asyncProperty(fc.array(fc.array(entry)), async (batches) => {
+  const property = fc.property(fc.array(fc.array(entry)), async (batches) => {
     const { messages } = await search(toRecords(batches), { since: toTime(1), until: toTime(1) });
     const join = (all) =>
       streams.map((name) =>
@@ -154,7 +154,7 @@ test("a damaged record is reported, and hides no other line", async () => {
     fc.json(),
     fc.nat(good.length - 2).map((end) => good.slice(0, end)),
   );
-  const property = fc.asyncProperty(damage, async (bad) => {
+  const property = fc.property(damage, async (bad) => {
     const bytes = Buffer.concat([good, bad, "\n", good].map((part) => Buffer.from(part)));
     const { gaps, messages } = await search(inChunks(bytes, 50));
     expect(messages.map(({ data }) => String(data))).toEqual(["good\n", "good\n"]);

@@ -1,7 +1,7 @@
 // The parsers that strangers reach: whatever comes, they answer, with the error that their callers expect.
 
 import { FrameDecoder, FrameError, HpackError } from "@swarmkit/proto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseJoinToken } from "../../core/ca/join-token.ts";
 import { AuthorityRepair, rewriteAuthority } from "../grpc/listen/authority-repair.ts";
@@ -29,9 +29,9 @@ function damaged(original: Buffer): fc.Arbitrary<Buffer> {
 
 const anyBytes = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes));
 
-test("a corrupted CSR is rejected, or still proves possession of its key", () => {
+test("a corrupted CSR is rejected, or still proves possession of its key", async () => {
   const bytes = fc.oneof(damaged(requestDer), anyBytes);
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (der) => {
       // Nobody else's signature holds: only changes outside of what is signed leave it valid.
       const key = readCertificateRequest(toPem("CERTIFICATE REQUEST", der));
@@ -42,8 +42,8 @@ test("a corrupted CSR is rejected, or still proves possession of its key", () =>
   );
 });
 
-test("non-PEM text is neither a CSR nor a certificate", () => {
-  fc.assert(
+test("non-PEM text is neither a CSR nor a certificate", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), damaged(Buffer.from(request)).map(String)), (text) => {
       readCertificateRequest(text);
       expect(isIssuedUnder(text, text)).toBe(false);
@@ -52,10 +52,10 @@ test("non-PEM text is neither a CSR nor a certificate", () => {
   );
 });
 
-test("a join token is parsed only if it is intact", () => {
+test("a join token is parsed only if it is intact", async () => {
   const token = `SWMTKN-1-${"0".repeat(50)}-${"a".repeat(25)}`;
   const text = fc.oneof(fc.string(), damaged(Buffer.from(token)).map(String));
-  fc.assert(
+  await fc.assert(
     fc.property(text, (candidate) => {
       const parsed = parseJoinToken(candidate);
       return parsed === undefined || candidate.endsWith(`-${parsed.digest}-${parsed.secret}`);
@@ -64,9 +64,9 @@ test("a join token is parsed only if it is intact", () => {
   );
 });
 
-test("header blocks and frames are parsed, or rejected with their own error types", () => {
+test("header blocks and frames are parsed, or rejected with their own error types", async () => {
   const bytes = fc.oneof(damaged(headers), anyBytes);
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (block) => {
       expectOnly(HpackError, () => rewriteAuthority(block, (value) => value));
       expectOnly(FrameError, () => new FrameDecoder({ messageBytesMax: 1000 }).push(block));
@@ -79,7 +79,7 @@ test("a connection with invalid frames closes with an error, without throwing", 
   const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
   const frame = Buffer.concat([Buffer.from([0, 0, headers.length, 1, 4, 0, 0, 0, 1]), headers]);
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.oneof(damaged(frame), anyBytes)), async (chunks) => {
+    fc.property(fc.array(fc.oneof(damaged(frame), anyBytes)), async (chunks) => {
       const repair = new AuthorityRepair().on("error", () => undefined).resume();
       for (const chunk of [preface, ...chunks]) repair.write(chunk);
       const closed = new Promise((resolve) => repair.once("close", resolve));

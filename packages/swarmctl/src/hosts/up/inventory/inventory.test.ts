@@ -1,5 +1,5 @@
 import { Problems, readYaml } from "@swarmkit/spec/compose";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { DesiredHost } from "../desired-host.ts";
 import { parseHostWord } from "./read-host.ts";
@@ -140,7 +140,7 @@ describe("an invalid inventory", () => {
   });
 });
 
-test.each(["a.yaml", "a.ini"])("arbitrary text in %s is parsed or rejected", (name) => {
+test.each(["a.yaml", "a.ini"])("arbitrary text in %s is parsed or rejected", async (name) => {
   const pieces = [
     "a",
     "b1",
@@ -179,7 +179,7 @@ test.each(["a.yaml", "a.ini"])("arbitrary text in %s is parsed or rejected", (na
     "\\",
   ];
   const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 30 }).map((it) => it.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const { hosts, problems } = read(name, text);
       // Nothing is left out without a word, and ssh takes no host for a flag.

@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortByKeys } from "./table.ts";
 
-test("sortByKeys agrees with a stable comparison sort", () => {
+test("sortByKeys agrees with a stable comparison sort", async () => {
   const key = fc.oneof(fc.constantFrom(0, -0, 1, Infinity, -Infinity), fc.double({ noNaN: true }));
   const property = fc.property(fc.array(key), (keys) => {
     const rows = [...keys.entries()];
@@ -10,5 +10,5 @@ test("sortByKeys agrees with a stable comparison sort", () => {
       rows.toSorted(([, left], [, right]) => left - right || 0),
     );
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

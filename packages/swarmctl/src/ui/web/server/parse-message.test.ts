@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Call, PageMessage } from "../protocol/messages.ts";
 import { parseMessage } from "./parse-message.ts";
@@ -40,14 +40,14 @@ test.each([
   });
 });
 
-test("refuses arbitrary text", () => {
-  fc.assert(
+test("refuses arbitrary text", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), (text) => parseMessage(text) === undefined),
     { seed: 1, numRuns: 500 },
   );
 });
 
-test("refuses a message in which any value has another type", () => {
+test("refuses a message in which any value has another type", async () => {
   const property = fc.property(
     fc.constantFrom(...messages),
     fc.nat(10),
@@ -61,5 +61,5 @@ test("refuses a message in which any value has another type", () => {
       expect([undefined, "invalid-call"]).toContain(parseMessage(text)?.type);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 2000 });
+  await fc.assert(property, { seed: 1, numRuns: 2000 });
 });

@@ -1,6 +1,6 @@
 // The team's server over loopback. test/e2e/web-team.test.ts has real managers, a provider and a browser.
 import { once } from "node:events";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { aNode } from "../../../testing/builders.ts";
@@ -122,7 +122,7 @@ test("no cookie or body logs in by accident, or stops the server", async () => {
   await logIn("ann");
   const header = fc.stringMatching(/^(__Host-swarmkit-(session|login)=|; |[!-~]){0,12}$/);
   await fc.assert(
-    fc.asyncProperty(header, fc.string({ unit: "binary" }), async (cookie, body) => {
+    fc.property(header, fc.string({ unit: "binary" }), async (cookie, body) => {
       expect(await call("status", cookie, body)).toMatchObject({ value: { isLoggedIn: false } });
       expect(await call("finish", cookie, body)).toMatchObject({ ok: false });
     }),

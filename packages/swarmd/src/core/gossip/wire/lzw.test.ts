@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeLzw } from "./lzw.ts";
 
@@ -39,9 +39,9 @@ function encodeLzw(bytes: Uint8Array): Buffer {
   return Buffer.from([...packed, bits]);
 }
 
-test("compression round-trips", () => {
+test("compression round-trips", async () => {
   const texts = fc.array(fc.constantFrom(...Buffer.from("Node")), { maxLength: 3000 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (bytes) => {
       expect(decodeLzw(encodeLzw(Uint8Array.from(bytes)), 3000)).toEqual(Uint8Array.from(bytes));
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PackedReader } from "./message-pack.ts";
 
@@ -36,11 +36,11 @@ test("an array with an impossible length is rejected immediately", () => {
   expect(() => read("dfffffffff")).toThrow(RangeError);
 });
 
-test("arbitrary bytes decode within bounds or throw a RangeError", () => {
+test("arbitrary bytes decode within bounds or throw a RangeError", async () => {
   // Half of them begin as a record does: others end at their first byte.
   const start = fc.constantFrom([], [0x82, 0xa1, 0x61], [0xdf, 0, 0, 0, 3]);
   const bytes = fc.tuple(start, fc.uint8Array({ maxLength: 200 }));
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, ([first, rest]) => {
       const content = Buffer.from([...first, ...rest]);
       const reader = new PackedReader(content);

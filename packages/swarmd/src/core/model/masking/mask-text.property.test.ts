@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { maskLiterals, maskText } from "./mask-text.ts";
 
@@ -41,9 +41,9 @@ const rulesFor = (values: readonly string[], isSecret: boolean) =>
     ? { secrets: values.map((text) => Buffer.from(`${text}\n`)) }
     : { secrets: [], variables: values.map((text) => `A=${text}`) };
 
-test("nothing is left of a value in any encoding, and the text around it stays", () => {
+test("nothing is left of a value in any encoding, and the text around it stays", async () => {
   const input = fc.tuple(value, encoding, fc.boolean(), frame, frame);
-  fc.assert(
+  await fc.assert(
     fc.property(input, ([text, name, isSecret, before, after]) => {
       const encoded = encodings[name]?.(text);
       const masked = maskText(`${before}${encoded}|${after}`, rulesFor([text], isSecret));
@@ -54,8 +54,8 @@ test("nothing is left of a value in any encoding, and the text around it stays",
   );
 });
 
-test("base64 is masked wherever the value starts in the encoded data", () => {
-  fc.assert(
+test("base64 is masked wherever the value starts in the encoded data", async () => {
+  await fc.assert(
     fc.property(value, fc.nat(5), (text, offset) => {
       const encoded = Buffer.from(`${"\0".repeat(offset)}${text}`).toString("base64");
       expect(maskText(encoded, rulesFor([text], true))).toMatch(/^A*\*\*\*=*$/);
@@ -64,7 +64,7 @@ test("base64 is masked wherever the value starts in the encoded data", () => {
   );
 });
 
-test("a value is masked directly after and before another, whatever their encodings", () => {
+test("a value is masked directly after and before another, whatever their encodings", async () => {
   const hex = (separator: string) => (text: string) =>
     Buffer.from(text).toString("hex").replace(/..\B/g, `$&${separator}`);
   const encode = fc.constantFrom(
@@ -73,7 +73,7 @@ test("a value is masked directly after and before another, whatever their encodi
     ...["", " ", ":"].map(hex),
   );
   const values = fc.array(fc.tuple(value, encode), { minLength: 2, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom("", "\n", " "), (all, separator) => {
       const text = all.map(([one, toText]) => toText(one)).join(separator);
       const rules = { secrets: all.map(([one]) => Buffer.from(one)) };
@@ -83,8 +83,8 @@ test("a value is masked directly after and before another, whatever their encodi
   );
 });
 
-test("at most two bytes are left of a value that was truncated anywhere", () => {
-  fc.assert(
+test("at most two bytes are left of a value that was truncated anywhere", async () => {
+  await fc.assert(
     fc.property(value, fc.nat(), fc.boolean(), (text, position, isSecret) => {
       const bytes = Buffer.from(text);
       const start = bytes.subarray(0, position % bytes.length).toString();
@@ -95,9 +95,9 @@ test("at most two bytes are left of a value that was truncated anywhere", () => 
   );
 });
 
-test("values that overlap or contain each other are masked completely, in any order", () => {
+test("values that overlap or contain each other are masked completely, in any order", async () => {
   const masker = fc.constantFrom(maskText, maskLiterals);
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, value, masker, fc.boolean(), (a, b, c, mask, isSecret) => {
       for (const values of [
         [a + b, b + c, b],
@@ -110,10 +110,10 @@ test("values that overlap or contain each other are masked completely, in any or
   );
 });
 
-test("each line of a value is masked on its own", () => {
+test("each line of a value is masked on its own", async () => {
   const lines = fc.array(fc.string({ unit: letter, minLength: 6 }), { minLength: 2 });
   const input = fc.tuple(lines, fc.constantFrom("\n", "\r\n", "\n  "), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(input, fc.constantFrom(maskText, maskLiterals), ([all, end, isSecret], mask) => {
       expect(mask(`<${all.at(-1)}>`, rulesFor([all.join(end)], isSecret))).toBe("<***>");
     }),
@@ -121,8 +121,8 @@ test("each line of a value is masked on its own", () => {
   );
 });
 
-test("a secret that is not UTF-8 is masked after a decoder has replaced its invalid bytes", () => {
-  fc.assert(
+test("a secret that is not UTF-8 is masked after a decoder has replaced its invalid bytes", async () => {
+  await fc.assert(
     fc.property(edge, fc.uint8Array({ maxLength: 40 }), edge, (start, middle, end) => {
       const secret = Buffer.concat([Buffer.from(start), middle, Buffer.from(end)]);
       for (const form of ["utf8", "base64", "hex"] as const) {
@@ -133,10 +133,10 @@ test("a secret that is not UTF-8 is masked after a decoder has replaced its inva
   );
 });
 
-test("any text without the value is returned unchanged", () => {
+test("any text without the value is returned unchanged", async () => {
   const rules = { secrets: [Buffer.from("Qk7#pW2~zR9^")], variables: ["A=Jv4!mT8@xL3&"] };
   const piece = fc.oneof(value, fc.constantFrom("\\u", "\\ud800", "\\U00ffffff", "\ud800", "..."));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       expect(maskText(pieces.join(""), rules)).toBe(pieces.join(""));
     }),

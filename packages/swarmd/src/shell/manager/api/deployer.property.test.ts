@@ -1,6 +1,6 @@
 // Two deployers make random requests with each other's names and IDs. The oracle remembers who created each object.
 import { stackLabel } from "@swarmkit/spec/stack";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessWorld, aUser } from "../../../testing/access-world.ts";
 
@@ -79,7 +79,7 @@ function toRequest({ caller, isForeign, pick, table, verb }, objects) {
 test("a deployer never reads, changes or uses what another has created", async () => {
   const outcomes = new Set();
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {
       const world = new AccessWorld();
       const creators = new Map();
       const list = (caller) =>

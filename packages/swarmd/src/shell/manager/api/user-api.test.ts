@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, LoginResponse, LoginRule } from "@swarmkit/proto/types";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SignJWT, UnsecuredJWT } from "jose";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { authenticate } from "../../../core/access/authenticate.ts";
@@ -207,7 +207,7 @@ test("no damaged token logs in or causes an internal error", async () => {
     .map(([at, text]) => `${token.slice(0, at)}A${text}${token.slice(at)}`);
   const odd = fc.jsonValue().map((iss) => new UnsecuredJWT({ iss } as never).encode());
   await fc.assert(
-    fc.asyncProperty(fc.oneof(damaged, odd, fc.string({ minLength: 1 })), async (text) => {
+    fc.property(fc.oneof(damaged, odd, fc.string({ minLength: 1 })), async (text) => {
       await expect(logIn(key, text)).rejects.toMatchObject({ code: "permission-denied" });
     }),
     { seed: 20_261_231, numRuns: 300 },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Trailer } from "./trailer.ts";
 
@@ -13,7 +13,7 @@ async function* split(bytes: Buffer, sizes: readonly number[]) {
 const sizes = fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 1 });
 
 test("yields exactly the data and the status, however the stream is split", async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.uint8Array({ maxLength: 300 }),
     fc.nat(255),
     fc.string(),

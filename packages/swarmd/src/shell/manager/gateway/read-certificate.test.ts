@@ -1,5 +1,5 @@
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { testEpoch } from "../../../testing/builders.ts";
 import { exportKey } from "../../tls/export-key.ts";
@@ -41,7 +41,7 @@ test("refuses an expired certificate", () => {
   });
 });
 
-test("a damaged file is accepted or refused, and no message quotes the key", () => {
+test("a damaged file is accepted or refused, and no message quotes the key", async () => {
   const edits = [
     fc.constantFrom("chainPem", "keyPem"),
     fc.nat(1200),
@@ -53,5 +53,5 @@ test("a damaged file is accepted or refused, and no message quotes the key", () 
     });
     if (!result.ok) expect(result.message).not.toMatch(/[\w+/]{30}/);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text as readText } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { createPrng } from "../../../core/lib/prng.ts";
 import { noticesPerMessageMax, shorten } from "../../../core/notify/announcer.ts";
@@ -103,7 +103,7 @@ test("every incident arrives within the limits of each receiver, and is named or
       fc.array(fc.record({ title: words, reasons }), { minLength: 1, maxLength, size: "max" }),
     ),
   );
-  const property = fc.asyncProperty(incident, async (problems) => {
+  const property = fc.property(incident, async (problems) => {
     const notices = problems.map((it, index) => ({
       ...it,
       title: `#${index} ${it.title}`,

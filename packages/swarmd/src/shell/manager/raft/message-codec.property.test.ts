@@ -1,7 +1,7 @@
 import { getCodec, type RaftpbMessage } from "@swarmkit/proto";
 import type { DeepPartial } from "@swarmkit/proto/types";
 import type { ConfState, Entry, EntryType, Message } from "@swarmkit/raft";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeMessage, encodeMessage, fromPlainMessage, toPlainMessage } from "./message-codec.ts";
 
@@ -77,20 +77,20 @@ const messages: fc.Arbitrary<Message> = fc.oneof(
   simple("read-index-response", { index: number, ...context }),
 );
 
-test("every message round-trips", () => {
+test("every message round-trips", async () => {
   const check = (message: Message): void => {
     expect(decodeMessage(encodeMessage(message))).toEqual({ kind: "message", message });
   };
-  fc.assert(fc.property(messages, check), { numRuns: 500 });
+  await fc.assert(fc.property(messages, check), { numRuns: 500 });
 });
 
-test("a message maps to all raftpb fields", () => {
+test("a message maps to all raftpb fields", async () => {
   const codec = getCodec("RaftpbMessage");
   const check = (message: Message): void => {
     const plain = toPlainMessage(message);
     expect(codec.decode(codec.encode(plain))).toEqual(plain);
   };
-  fc.assert(fc.property(messages, check), { numRuns: 200 });
+  await fc.assert(fc.property(messages, check), { numRuns: 200 });
 });
 
 test.each<DeepPartial<RaftpbMessage>>([

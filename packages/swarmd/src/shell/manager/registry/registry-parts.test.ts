@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { isInsecureHost, readInsecureRegistries } from "./insecure-registries.ts";
@@ -18,8 +18,8 @@ describe("authentication challenges", () => {
     ]);
   });
 
-  test("are parsed from arbitrary input", () => {
-    fc.assert(fc.property(fc.string(), (header) => void parseChallenges(header)));
+  test("are parsed from arbitrary input", async () => {
+    await fc.assert(fc.property(fc.string(), (header) => void parseChallenges(header)));
   });
 });
 

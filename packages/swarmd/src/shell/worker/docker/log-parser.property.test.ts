@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { OutputPiece } from "../executor/port.ts";
 import { FrameLogParser, type LogParser, TerminalLogParser } from "./log-parser.ts";
@@ -30,9 +30,9 @@ function parse(parser: LogParser, bytes: Buffer, lengths: readonly number[]): Ou
 
 const anyLengths = fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 1, maxLength: 5 });
 
-test("frames are parsed intact, wherever the stream is split", () => {
+test("frames are parsed intact, wherever the stream is split", async () => {
   const anyPiece = fc.tuple(fc.constantFrom(1, 2), fc.uint8Array({ maxLength: 200 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyPiece, { maxLength: 10 }), anyLengths, (written, lengths) => {
       const bytes = Buffer.concat(
         written.map(([stream, data]) => frame(stream, Buffer.concat([Buffer.from(head), data]))),
@@ -49,11 +49,11 @@ test("frames are parsed intact, wherever the stream is split", () => {
   );
 });
 
-test("TTY lines are parsed intact, wherever the stream is split", () => {
+test("TTY lines are parsed intact, wherever the stream is split", async () => {
   const anyLine = fc
     .uint8Array({ maxLength: 200 })
     .map((data) => Buffer.from(data.filter((byte) => byte !== 0x0a)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyLine, { maxLength: 10 }), anyLengths, (lines, lengths) => {
       const bytes = Buffer.concat(
         lines.flatMap((line) => [Buffer.from(head), line, Buffer.from("\n")]),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ReplayFilter } from "./replay-filter.ts";
 
@@ -8,7 +8,7 @@ const toPiece = (text, seconds, stream = "LOG_STREAM_STDOUT") => ({
   stream,
 });
 
-test("every line passes once, wherever the engine jumps back", () => {
+test("every line passes once, wherever the engine jumps back", async () => {
   const step = fc.record({
     parts: fc.constantFrom(["same\n"], ["long", "long", "\n"]),
     stream: fc.constantFrom("LOG_STREAM_STDOUT", "LOG_STREAM_STDERR"),
@@ -31,7 +31,7 @@ test("every line passes once, wherever the engine jumps back", () => {
     const filter = new ReplayFilter();
     expect(sent.flat().filter((piece) => filter.isNew(piece, 1e9))).toEqual(lines.flat());
   });
-  fc.assert(property, { seed: 65 });
+  await fc.assert(property, { seed: 65 });
 });
 
 test("lines pass when the clock stands still or is set back", () => {

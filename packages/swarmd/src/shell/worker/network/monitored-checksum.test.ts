@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { MonitoredChecksum, monitorStartMs } from "./monitored-checksum.ts";
@@ -25,7 +25,7 @@ test("always returns the current checksum, and stops reading once the kernel is 
   const steps = fc.array(fc.constantFrom("read", "read", "wait", "wait", "change", "crash"), {
     size: "medium",
   });
-  const property = fc.asyncProperty(steps, async (sequence) => {
+  const property = fc.property(steps, async (sequence) => {
     const { kernel, checksum } = createKernel();
     const { clock, monitors } = kernel;
     for (const step of sequence) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { logLinesMax } from "../../../../view-model/log-limits.ts";
 import type { LogLine, SearchListener } from "../../../../view-model/session.ts";
@@ -28,10 +28,10 @@ test("the log buffer truncates a long line and says so", () => {
   expect(buffer.lines[0]?.text).toBe(`${"x".repeat(lineCharactersMax)} [truncated]`);
 });
 
-test("reordering gives the same names as sorting, whatever the previous rows were", () => {
+test("reordering gives the same names as sorting, whatever the previous rows were", async () => {
   const row = fc.record({ id: fc.nat(9).map(String), name: fc.nat(99).map(String) });
   const rows = fc.uniqueArray(row, { selector: ({ id }) => id });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, rows, (before, after) => {
       const ordered = reorder(before, new Map(after.map((item) => [item.id, item])), byName);
       expect(ordered.map(({ name }) => Number(name))).toEqual(
