@@ -313,3 +313,14 @@ test("a drain's plan does not say that a protected replica leaves its share's fi
   expect(plan).toContain("shop_db");
   expect(plan).not.toContain("without the data");
 });
+
+test("a replica still waits for a choice between exports once one of their nodes is down", async () => {
+  const world = await startWithOtherExport({ other: "1" });
+  await submit(world, { db: writer({ labels }) });
+  await world.do("power-off h1");
+  await world.wait(90_000);
+  expect(hostsOf(world)).toEqual([]);
+  await world.ctl("node rm --force h1");
+  await world.wait(20_000);
+  expect(hostsOf(world)).toEqual(["h2"]);
+});

@@ -135,6 +135,11 @@ function mergeAnswers(
       .filter(isOnOwnDisk)
       .map(({ nodeId }) => nodeId),
   );
+  // The silence of one export's nodes is no choice of the other export.
+  const isContested =
+    old.isCurrent &&
+    old.exportCount > 1 &&
+    old.shared.some((id) => store.get("node", id) && !answers.has(id));
   const stands = (id: string, kind: Answer): boolean => {
     // A removed node's files are remembered until another node has some.
     if (!store.get("node", id))
@@ -142,16 +147,17 @@ function mergeAnswers(
     // A task may have written there since.
     if (kind === "empty" && filledIds.has(id)) return false;
     // A node whose share has died cannot answer, and would reject the task again and again.
-    return !answers.has(id) && (kind !== "shared" || shared.length === 0);
+    return !answers.has(id) && (kind !== "shared" || shared.length === 0 || isContested);
   };
   const list = (kind: Answer): readonly string[] =>
     [
       ...old[kind].filter((id) => stands(id, kind)),
       ...[...answers].flatMap(([id, it]) => (judge(it) === kind ? id : [])),
     ].sort();
-  const exportCount = new Set(
+  const { size } = new Set(
     shared.flatMap((it) => (it.hasFiles ? (it.exportPath ?? exports[0] ?? "") : [])),
-  ).size;
+  );
+  const exportCount = isContested ? old.exportCount : size;
   return { local: list("local"), shared: list("shared"), empty: list("empty"), exportCount };
 }
 
