@@ -324,3 +324,14 @@ test("a replica still waits for a choice between exports once one of their nodes
   await world.wait(20_000);
   expect(hostsOf(world)).toEqual(["h2"]);
 });
+
+test("an unprotected replica fails over past a node whose share has died", async () => {
+  const world = new AnonymousWorld();
+  world.hosts[0].node.write(path, { photo: "1" });
+  await world.ctl("node pause h2", "node pause h3");
+  await submit(world, { db: writer({}) });
+  world.hosts[1].node.deadPaths.add(path);
+  await world.ctl("node activate h2", "node update --availability drain h1", "node activate h3");
+  await world.wait(120_000);
+  expect(hostsOf(world)).toEqual(["h3"]);
+});

@@ -367,12 +367,10 @@ export function findHost(nodes: readonly Node[], { hostname, nodeId }: HostName)
   );
 }
 
-/** Returns the bind mount for whose missing, empty or unreadable source the node has rejected the task. */
+/** Returns the bind mount for whose missing or empty source the node has rejected the task. */
 export function findMissingBind({ spec, status }: Task): Mount | undefined {
   const [, path] =
-    /(?:bind source path (?:does not exist|is empty|is not)[^:]*:|for type "bind": stat) (.*)/.exec(
-      status.err,
-    ) ?? [];
+    /bind source path (?:does not exist|is empty|is not)[^:]*: (.*)/.exec(status.err) ?? [];
   return spec.container?.mounts
     .filter(({ source, type }) => type === "BIND" && path?.startsWith(source.replace(/\/$/, "")))
     .sort((left, right) => right.source.length - left.source.length)[0];

@@ -34,7 +34,7 @@ import {
 } from "./directory-locator.ts";
 import { listDataOn } from "./node-data.ts";
 import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./path-peers.ts";
-import { findLastMissingBind } from "./places.ts";
+import { hasRejectedBind } from "./places.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
   formatDoubt,
@@ -140,7 +140,7 @@ export function listOpenPaths(state: SwarmState, given: Task): readonly OpenPath
     const open = { binding, nodes, survey: stored ?? { ...noSurvey, ...subject } };
     if (nodes.length === 1 && listRemovedHosts(state, task, open).length === 0) return [];
     // Asking before the first attempt would make every failover wait for the node that has just failed.
-    if (mayLeaveShare(binding) && findLastMissingBind(state, task)) return open;
+    if (mayLeaveShare(binding) && hasRejectedBind(state, task)) return open;
     if (isPlacedByRecord(state, binding)) return [];
     // A replica that its other data keeps on its node continues with what it has had there.
     if (isStaying(binding) && own?.nodeId === findLastNodeId(state, task, binding)) return [];

@@ -1,6 +1,6 @@
 // Decides, for each source of evidence, on which node a task's data is and whether the task must wait for that node.
 
-import type { Mount, Node, Service } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../constraint.ts";
 import { isNodeInvalid, isNodeLost, takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted, mayBeRunning } from "../liveness.ts";
@@ -188,20 +188,23 @@ function isSentAway(state: SwarmState, { serviceId, slot, spec }: VolumeUser, no
 
 /** Whether the slot's last attempt on a node has shown that its directory is not on shared storage. */
 function hasMissedDirectory(state: SwarmState, user: VolumeUser): boolean {
-  return findLastMissingBind(state, user)?.bindOptions?.createmountpoint === true;
+  const last = findLastAttempt(state, user);
+  return last !== undefined && findMissingBind(last)?.bindOptions?.createmountpoint === true;
 }
 
-/** Returns the mount for which a node has rejected the slot's last attempt. */
-export function findLastMissingBind(
-  state: SwarmState,
-  { serviceId, slot }: VolumeUser,
-): Mount | undefined {
-  const tasks = state.find("task", { by: "slot", serviceId, slot });
-  const last = tasks
+/** Whether a node has rejected the slot's last attempt for a source that it lacks or cannot read. */
+export function hasRejectedBind(state: SwarmState, user: VolumeUser): boolean {
+  const last = findLastAttempt(state, user);
+  if (last === undefined) return false;
+  return findMissingBind(last) !== undefined || last.status.err.includes('for type "bind": stat ');
+}
+
+function findLastAttempt(state: SwarmState, { serviceId, slot }: VolumeUser): Task | undefined {
+  return state
+    .find("task", { by: "slot", serviceId, slot })
     .filter((it) => isTerminal(it.status.state))
     .sort((left, right) => newestFirst(right, left))
     .at(-1);
-  return last && findMissingBind(last);
 }
 
 /** Stands in for the data that has no record of its own. */
