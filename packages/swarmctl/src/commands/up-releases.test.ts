@@ -115,6 +115,16 @@ test.each([
   expect(stderr.match(/^Warning: .*/gm)).toEqual(text ? [expect.stringContaining(text)] : null);
 });
 
+test.each([
+  [{ runs: "0.1.0" }, "--upgrade", true],
+  [{}, "--setting log-level=debug", true],
+  [{ version: "0.1.0" }, "--setting log-level=debug", false],
+])("a host with %j and %s gets libatomic only to start new files", async (host, flags, gets) => {
+  const { stdout } = await up(`${flags} --dry-run`, { ...host, "up-lacks-libatomic": "yes" });
+  expect(stdout).toMatch(/^m1 /m);
+  expect(stdout.includes("install libatomic")).toBe(gets);
+});
+
 test("only --upgrade restarts swarmd into another release", async () => {
   const [host, flags] = [{ version: "0.1.0", runs: "0.3.0" }, "--setting log-level=debug"];
   const stderr = expect.stringContaining("0.3.0 is running, but the files of 0.1.0 are installed");

@@ -59,9 +59,12 @@ export function planRelease(plan: HostPlan, input: ReleaseInput): ReleasePlan {
   return { action, offered, before, after: installed, hint: undefined };
 }
 
-/** Whether the host needs libatomic before it gets new files, whose Node.js cannot start without it. */
-export function needsLibatomic({ host }: HostPlan, release: ReleasePlan | undefined): boolean {
-  return host.lacksLibatomic && (release?.action === "install" || release?.action === "replace");
+/** Whether the host needs libatomic before it starts the offered files, which the user may have installed manually. */
+export function needsLibatomic(plan: HostPlan, release: ReleasePlan | undefined): boolean {
+  if (!plan.host.lacksLibatomic || release === undefined) return false;
+  const { action, offered } = release;
+  if (action !== "keep") return true;
+  return plan.starts && offered !== undefined && hasFilesOf(plan.host, offered);
 }
 
 /** Given both formats, a host keeps the way in which it was installed. */
