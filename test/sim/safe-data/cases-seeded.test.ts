@@ -223,6 +223,11 @@ test.each([
     960392,
     "wait 1; file accept db /a=anonymous /c=/srv/photos method=dump; file yes db replicas=3; safe; backup db; restore accept db first",
   ],
+  [
+    "a reader that cannot come to a dropped volume does not hide that old copy",
+    3000864,
+    "wait 1; safe; file accept db /c=./media host=h1; flags accept solo /c=own:ro method=pause; flags yes solo /a=./media; writing file accept db rename=store; file accept db replicas=1; writing docker db /a=own; deploy yes",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

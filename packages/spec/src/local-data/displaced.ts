@@ -166,10 +166,12 @@ function mayUse(state: SwarmState, mounting: Mounting, data: Data, nodeId: strin
   if (location?.alternatives.some((it) => isOnNode(it, nodeId))) return true;
   const { serviceId, slot } = user;
   const running = state.find("task", { by: "slot", serviceId, slot }).find(isWanted)?.nodeId;
-  const dataNodeId = findDataNode(state, user)?.nodeId;
+  const { doubt, nodeId: dataNodeId } = findDataNode(state, user) ?? {};
   const dataNode = state.get("node", dataNodeId ?? "");
   const isExcluded = dataNode !== undefined && !meetsConstraints(user.spec, dataNode);
-  const own = (isExcluded && running) || (dataNodeId ?? running);
+  // A reader whose other data keeps it on its node cannot follow the writer's copy.
+  const isKept = doubt !== undefined && !mounting.isWritable;
+  const own = ((isExcluded || isKept) && running) || (dataNodeId ?? running);
   if (!own) return !service.spec.replicated || listSlots(state, service).includes(slot);
   if (!mounting.isWritable) return own === nodeId || copy.site === sharedSite;
   return overlaps(copyOn(state, mounting, own), copy);
