@@ -94,7 +94,9 @@ test("nobody is told to copy a share, which is one old copy", async () => {
   });
   expect(hostsOf(world)).toEqual(["h1", "h2"]);
   await world.ctl("stack rm -y shop");
-  expect((await world.ctl("volume ls --old")).match(/unmounted/g)).toHaveLength(1);
+  const { stderr, stdout } = await world.run({ line: "volume ls --old" });
+  expect(stdout.match(/unmounted/g)).toHaveLength(1);
+  expect(stderr).toContain(`deleting ${path} would delete the files for every host`);
 });
 
 test("a revert does not empty another mount inside its target on a share", async () => {
@@ -310,7 +312,7 @@ test("a drain's plan does not say that a protected replica leaves its share's fi
   const world = await start();
   await submit(world, { db: writer({ labels }) });
   const plan = await world.ctl(`node drain ${hostsOf(world)[0]} --dry-run`);
-  expect(plan).toContain("shop_db");
+  expect(plan).toMatch(/shop_db.1 will start on h. only if that node has the same share at/);
   expect(plan).not.toContain("without the data");
 });
 
@@ -334,4 +336,99 @@ test("an unprotected replica fails over past a node whose share has died", async
   await world.ctl("node activate h2", "node update --availability drain h1", "node activate h3");
   await world.wait(120_000);
   expect(hostsOf(world)).toEqual(["h3"]);
+});
+
+/** A replica waits for the only share with files, which has died on h1, and has then been unmounted. */
+async function startWithUnmountedShare(hasOtherExport = true) {
+  const world = await startWithOtherExport({});
+  const [{ node }, other] = world.hosts;
+  if (!hasOtherExport) other.node.unmount("/mnt/share");
+  node.deadPaths.add(path);
+  await submit(world, { db: writer({ labels }) });
+  node.deadPaths.clear();
+  const share = node.unmount("/mnt/share");
+  await world.wait(60_000);
+  expect(hostsOf(world)).toEqual([]);
+  return { world, remount: () => node.mount("/mnt/share", share) };
+}
+
+test.each([true, false])("a replica waits until a dead share is mounted again: %s", async (has) => {
+  const { remount, world } = await startWithUnmountedShare(has);
+  expect(await world.ctl("task why shop_db")).toMatch(
+    /h1 could not read the file system.*unmount the share at \/mnt\/share\/up, and mount it again/s,
+  );
+  remount();
+  await world.wait(20_000);
+  expect(world.read()).toEqual([{ photo: "1" }]);
+});
+
+test("the printed choice ends the wait for a dead share", async () => {
+  const { world } = await startWithUnmountedShare();
+  const why = await world.ctl("task why shop_db");
+  const [, choose = ""] = /'swarmctl (volume choose.*?)'/.exec(why) ?? [];
+  await world.ctl(choose.replace("NODE", "h2"));
+  await world.wait(20_000);
+  expect(hostsOf(world)).toEqual(["h2"]);
+});
+
+test("a dead share holds up a replica while its node is down, until that is removed", async () => {
+  const { world } = await startWithUnmountedShare();
+  await world.do("power-off h1");
+  await world.wait(90_000);
+  expect(hostsOf(world)).toEqual([]);
+  await world.ctl("node rm --force h1");
+  await world.wait(20_000);
+  expect(hostsOf(world)).toEqual(["h2"]);
+});
+
+test.each([true, false])(
+  "a drain gives up a share that is dead (%s) or unmounted",
+  async (isDead) => {
+    const { world } = await startWithUnmountedShare();
+    if (isDead) world.hosts[0].node.deadPaths.add(path);
+    await world.ctl("node drain h1");
+    await world.wait(20_000);
+    expect(hostsOf(world)).toEqual(["h2"]);
+  },
+);
+
+test("a node that was only silent holds up no replica once it has answered", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.do("power-off h1");
+  await submit(world, { db: { image: "box", volumes: ["/srv/new:/a"] } });
+  expect(hostsOf(world)).toEqual([]);
+  await world.do("power-on h1");
+  await world.wait(30_000);
+  expect(hostsOf(world)).toHaveLength(1);
+});
+
+test("unmounting a dead share is no choice of the other export", async () => {
+  const world = await startWithOtherExport({ other: "1" });
+  await submit(world, { db: writer({ labels }) });
+  const [{ node }] = world.hosts;
+  node.deadPaths.add(path);
+  await world.wait(20_000);
+  node.deadPaths.clear();
+  node.unmount("/mnt/share");
+  await world.wait(30_000);
+  expect(hostsOf(world)).toEqual([]);
+});
+
+test("a move to another export advises mounting the right one", async () => {
+  const world = await startWithOtherExport({ other: "1" }, true);
+  await world.ctl("node update --availability drain h1");
+  await world.wait(30_000);
+  for (const line of ["service move shop_db.1 h2 --no-copy", `volume choose ${path} --node h2`]) {
+    const { stderr } = await world.run({ line });
+    expect(stderr).toMatch(/has \/\/\S+ there, whereas the data is on \/\/\S+, so mount that/);
+    expect(stderr).not.toMatch(/copy it|rsync/);
+  }
+});
+
+test("replicas that each have their own node do not wait for a choice between exports", async () => {
+  const world = await startWithOtherExport({ other: "1" });
+  const placement = { max_replicas_per_node: 1 };
+  await submit(world, { db: writer({ labels, replicas: 2, placement }) });
+  expect(hostsOf(world).sort()).toEqual(["h1", "h2"]);
 });

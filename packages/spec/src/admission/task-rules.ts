@@ -100,14 +100,18 @@ function findLeft(service: Service, step: PlannedTask, proposal: Proposal): read
     return describe(`volume ${name}`, host);
   });
   const binds = action === "MOVE" ? (task.container?.mounts ?? []).filter(isWritableBind) : [];
-  // A node without the share rejects a protected task, so that one never starts without those files.
+  // A node without the share rejects a protected task, so that one never starts without those files. A plan asks no node.
   const shares = protectsData(proposal.state, service.spec)
     ? bindingsOf(proposal.state, slotOfService(service, slot)).filter((it) =>
         isOnShare(it.directory),
       )
     : [];
-  const left = binds.filter(({ source }) => !shares.some(({ name }) => name === source));
-  return [...volumes, ...left.map(({ source }) => describe(`bind mount ${source}`, fromNode))];
+  const paths = binds.map(({ source }) =>
+    shares.some(({ name }) => name === source)
+      ? `will start on ${toNode} only if that node has the same share at ${source}`
+      : describe(`bind mount ${source}`, fromNode),
+  );
+  return [...volumes, ...paths];
 }
 
 /** A change of the service itself is a risk, and a drain is expected to stop the task. */

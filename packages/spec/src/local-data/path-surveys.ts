@@ -37,6 +37,7 @@ import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./
 import { hasRejectedBind } from "./places.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import {
+  deadMountDoubt,
   formatDoubt,
   hasStarted,
   moveMarkerOf,
@@ -55,6 +56,8 @@ export interface PathSurvey {
   readonly local: readonly string[];
   readonly shared: readonly string[];
   readonly empty: readonly string[];
+  /** The nodes that have reported a dead mount during this wait, and have shown neither a share nor files since. */
+  readonly unreadable: readonly string[];
   /** How many different exports with files the shared ones have. A node with an export that the path cannot mean is empty. */
   readonly exportCount: number;
   /** Set only while tasks wait, so that each placement gets new answers. */
@@ -69,6 +72,7 @@ export const noSurvey: PathSurvey = {
   local: [],
   shared: [],
   empty: [],
+  unreadable: [],
   exportCount: 0,
   isCurrent: false,
   chosenId: "",
@@ -77,7 +81,7 @@ export const noSurvey: PathSurvey = {
 export const surveyRecords: RecordKind<PathSurvey> = defineRecordKind<PathSurvey>(
   resourceKinds.pathSurvey,
   "The nodes that have files at the absolute paths of new tasks",
-  { ...noSurvey, local: [], shared: [], empty: [] },
+  { ...noSurvey, local: [], shared: [], empty: [], unreadable: [] },
 );
 
 export function toSurveyKey({ path, service }: Pick<PathSurvey, "path" | "service">): string {
@@ -188,7 +192,6 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
     [...new Set(ids)].filter((id) => eligible.has(id));
   const [local, shared] = [among(survey.local), among(survey.shared)];
   if (mayLeaveShare(binding)) return { nodeIds: orAny(shared) };
-  if (survey.exportCount > 1 && binding.isWritable) return doubtRivals(open, shared);
   const found = [...local, ...shared];
   // A global service's hook may use any node's files.
   const isPerNode =
@@ -198,6 +201,7 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const isShare = shared.length > 0 && (binding.role === "shared" || local.length === 0);
   if (isPerNode && binding.isWritable)
     return { nodeIds: isShare ? shared : orAny(omitTaken(state, task, found)) };
+  if (survey.exportCount > 1 && binding.isWritable) return doubtRivals(open, shared);
   const ownId = findOwnCopy(state, task, binding)?.id;
   // Its node is presumed to have the files that the record shows, until it says otherwise.
   const presumed = isOnOwnDisk(binding.directory)
@@ -223,10 +227,28 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
   const removed = isPerNode || havingIds.length > 0 ? [] : listRemovedHosts(state, task, open);
   const isFirst = users.length === 0 && local.length === 0 && binding.directory === undefined;
   const silentIds = nodeIds ? (isFirst ? listUnreadable(open) : []) : listSilent(state, task, open);
-  const silent = [...removed, ...nameNodes(open, silentIds)];
-  if (silent.length === 0) return { nodeIds };
-  const why = `no node has reported files there, but ${nameSome(silent)} ${silentNodesDoubt}`;
-  return { doubt: formatDoubt(survey.path, why) };
+  // A drain gives up a dead mount, unless the replica has used it.
+  const lastId = findLastNodeId(state, task, binding);
+  const drainedIds = survey.unreadable.filter(
+    (id) => id !== lastId && state.get("node", id)?.spec.availability === "DRAIN",
+  );
+  return doubtSilence(open, omit(silentIds, drainedIds), removed) ?? { nodeIds };
+}
+
+function doubtSilence(
+  open: OpenPath,
+  nodeIds: readonly string[],
+  removed: readonly string[],
+): Pick<PathVerdict, "doubt"> | undefined {
+  const { path, unreadable } = open.survey;
+  const deadIds = nodeIds.filter((id) => unreadable.includes(id));
+  const [hosts, why] =
+    deadIds.length > 0
+      ? [nameNodes(open, deadIds), deadMountDoubt]
+      : [[...removed, ...nameNodes(open, nodeIds)], silentNodesDoubt];
+  if (hosts.length === 0) return undefined;
+  const doubt = `no node has reported files there, but ${nameSome(hosts)} ${why}`;
+  return { doubt: formatDoubt(path, doubt) };
 }
 
 function doubtRivals(open: OpenPath, nodeIds: readonly string[]): Pick<PathVerdict, "doubt"> {
@@ -377,14 +399,15 @@ function listSilent(
   );
 }
 
-/** An empty share may be another export than that of a node which is up, but cannot read the path. */
+/** An empty share may be another export than that of a node which has had a dead mount, or is up but does not answer. */
 function listUnreadable({ nodes, survey }: OpenPath): readonly string[] {
   if (survey.exportCount > 0) return [];
   const asked = nodes.filter((it) => it.status.state === "READY" && hasFeature(it, "host-paths"));
-  return omit(
+  const silentIds = omit(
     asked.map(({ id }) => id),
     [...survey.empty, ...survey.shared],
   );
+  return [...silentIds, ...survey.unreadable];
 }
 
 function findLastNodeId(

@@ -71,6 +71,7 @@ export const laterDataDoubt =
 /** Stands between the name of a global task's node and those of the hosts with the files. */
 export const lackedFilesDoubt = " lacks its files, which are only on ";
 export const silentNodesDoubt = "cannot be asked";
+export const deadMountDoubt = "could not read the file system that was mounted there";
 export const reconnectingObstacle = "it is reconnecting";
 export const movingObstacle = "the data is being moved";
 

@@ -29,6 +29,7 @@ import { adviseOnJobData } from "../local-data/path-users.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,
+  deadMountDoubt,
   differentDataDoubt,
   homeDoubt,
   lackedFilesDoubt,
@@ -153,6 +154,11 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     return {
       why,
       remedy: `bring those nodes back, or upgrade them if they are up; if they do not have the files, run '${choose} --force' to start empty`,
+    };
+  if (task.status.err.endsWith(deadMountDoubt))
+    return {
+      why,
+      remedy: `on those nodes, unmount the share at ${volume}, and mount it again; to start without its files, run '${choose} --force'`,
     };
   const contested = adviseOnRivals(task, volume);
   if (contested !== undefined) return { why, remedy: contested };

@@ -16,7 +16,7 @@ import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
-import { findDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
+import { adviseOnExport, findDoubtfulChoice } from "../../operations/local-data/compare-copies.ts";
 import { listRunningContainers } from "../../operations/local-data/image-volumes.ts";
 import { readLocalData, requestWithConsent } from "../../operations/local-data/requests.ts";
 import { inspectCopy, inspectPath } from "../../operations/local-data/volume-index.ts";
@@ -69,7 +69,8 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     if (doubt) {
       const copy =
         kind === "path"
-          ? adviseOnCopy(shares, inspection?.exportPath)
+          ? (adviseOnExport(shares, inspection?.exportPath) ??
+            "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'")
           : await adviseOnTransfer(context, volume);
       const first = doubt.cause === "unreachable" ? "bring that node back if you can" : copy;
       const remedy = `${first}; to continue with the chosen copy as it is, add --force`;
@@ -118,14 +119,6 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
 
 function listShares({ client }: CommandContext, path: string): Promise<readonly DirectoryRecord[]> {
   return readLocalData(client, (state) => listDirectories(state, path).filter(isOnShare));
-}
-
-/** Another export may have another application's files, which an exact copy would delete. */
-function adviseOnCopy(shares: readonly DirectoryRecord[], found: string | undefined): string {
-  const used = shares.find((it) => it.exportPath && it.exportPath !== found)?.exportPath;
-  return found && used
-    ? `the node has ${found} there, whereas the data is on ${used}, so mount that instead`
-    : "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'";
 }
 
 /** Only a replica can be moved. */

@@ -1,11 +1,18 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
-import { type DisplacedCopy, listDisplaced, nameAnonymousVolume } from "@swarmkit/spec/data-model";
+import {
+  type DisplacedCopy,
+  listDirectories,
+  listDisplaced,
+  nameAnonymousVolume,
+} from "@swarmkit/spec/data-model";
+import { isOnShare } from "@swarmkit/spec/directories";
 import { readDisplacement } from "@swarmkit/spec/local-data-operations";
 import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { commonKeys } from "../../cli/filters/keys/common.ts";
 import { type ListFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
 import type { LocalVolume } from "../../format/local-data/local-volumes.ts";
+import { nameSome } from "../../format/names.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import { formatRelative } from "../../format/time.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
@@ -71,8 +78,25 @@ export async function listOld(
     }),
     makeRows: async () => ({ headings, rows }),
   });
-  if (copies.length > 0 && showsTable(flags))
-    context.tell("To put one back, run 'swarmctl volume revert NAME --node NODE'\n");
+  if (copies.length === 0 || !showsTable(flags)) return;
+  context.tell("To put one back, run 'swarmctl volume revert NAME --node NODE'\n");
+  await noteShares(context, copies);
+}
+
+/** A share that no service mounts is listed so that it can be put back, but its node has no separate copy. */
+async function noteShares(context: CommandContext, copies: readonly ListedCopy[]): Promise<void> {
+  const shares = await readLocalData(context.client, (state) =>
+    copies.filter(
+      ({ name, nodeId, reason }) =>
+        reason === "unmounted" &&
+        listDirectories(state, name).some((it) => it.nodeId === nodeId && isOnShare(it)),
+    ),
+  );
+  if (shares.length === 0) return;
+  const paths = nameSome([...new Set(shares.map(({ name }) => name))]);
+  context.tell(
+    `Note: a share is not a separate copy; deleting ${paths} would delete the files for every host that mounts it\n`,
+  );
 }
 
 /** Omits the copies that their nodes say are empty or gone. */

@@ -8,7 +8,7 @@ import { listGivenUpByMove } from "@swarmkit/spec/local-data-operations";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { Risk } from "../risks.ts";
-import { findDoubt } from "./compare-copies.ts";
+import { adviseOnExport, findDoubt } from "./compare-copies.ts";
 import { readLocalData } from "./requests.ts";
 import { inspectPath } from "./volume-index.ts";
 
@@ -37,7 +37,8 @@ export async function checkMovedData(
       : "";
     const copy =
       kind === "path"
-        ? adviseOnChoice(name, nodeName(node))
+        ? (adviseOnExport(share ? [share] : [], found?.exportPath) ??
+          adviseOnChoice(name, nodeName(node)))
         : "to take the current data along, omit --no-copy";
     return [
       {

@@ -2,7 +2,7 @@
 // Whatever a node cannot tell is a doubt.
 
 import type { Node } from "@swarmkit/proto/types";
-import { toRequestName } from "@swarmkit/spec/directories";
+import { type DirectoryRecord, toRequestName } from "@swarmkit/spec/directories";
 import {
   containerName,
   findMountedVolume,
@@ -47,6 +47,16 @@ export async function findDoubt(
     return { cause: "writer", why: `${writer} is still writing to ${name} on ${hostname}` };
   if (isUnused && !found.hasFiles) return undefined;
   return await findDifference(context, { node, name }, copy);
+}
+
+/** Returns undefined unless the node has another export. That may have another application's files, which a copy would overwrite. */
+export function adviseOnExport(
+  shares: readonly DirectoryRecord[],
+  found: string | undefined,
+): string | undefined {
+  const used = shares.find((it) => it.exportPath && it.exportPath !== found)?.exportPath;
+  if (!found || !used) return undefined;
+  return `the node has ${found} there, whereas the data is on ${used}, so mount that instead`;
 }
 
 async function findWriter(

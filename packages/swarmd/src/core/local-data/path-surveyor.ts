@@ -39,7 +39,13 @@ export interface SurveyJob {
 /** By node ID. Omits the nodes that have not answered. */
 export type SurveyAnswers = ReadonlyMap<string, VolumeInspection>;
 
-export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
+export interface SurveyResult {
+  readonly answers: SurveyAnswers;
+  /** The nodes that have reported a dead mount instead of an answer. */
+  readonly unreadableIds: readonly string[];
+}
+
+export class PathSurveyor implements JobPlanner<SurveyJob, SurveyResult> {
   /** The unassigned tasks that have a host path. */
   readonly #taskIds = new Set<string>();
   /** By the key of each survey that tasks need, when to ask again. Undefined while the nodes are being asked. */
@@ -80,7 +86,7 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
       if (needed.has(key) || dueAt === undefined) continue;
       this.#dueAt.delete(key);
       store.update((tx) =>
-        changeRecord(tx, surveyRecords, key, { isCurrent: false, chosenId: "" }),
+        changeRecord(tx, surveyRecords, key, { isCurrent: false, chosenId: "", unreadable: [] }),
       );
     }
     return [...needed].flatMap(([key, job]) => {
@@ -92,12 +98,12 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     });
   }
 
-  finished({ survey }: SurveyJob, answers: SurveyAnswers, world: JobWorld): readonly SurveyJob[] {
+  finished({ survey }: SurveyJob, result: SurveyResult, world: JobWorld): readonly SurveyJob[] {
     if (survey === undefined) return [];
     const { now, store } = world;
     const key = toSurveyKey(survey);
     const old = findRecord(store, surveyRecords, key) ?? survey;
-    const found = { ...mergeAnswers(store, old, answers), isCurrent: true };
+    const found = { ...mergeResult(store, old, result), isCurrent: true };
     store.update((tx) => putRecord(tx, surveyRecords, key, { ...old, ...found }));
     this.#dueAt.set(key, now + repeatMs);
     return this.tick(world);
@@ -118,6 +124,25 @@ export class PathSurveyor implements JobPlanner<SurveyJob, SurveyAnswers> {
     }
     return jobs;
   }
+}
+
+/** The repair of a dead mount begins with `umount`, so the bare mount point that its node then shows is no answer. */
+function mergeResult(
+  store: Batch,
+  old: PathSurvey,
+  { answers, unreadableIds }: SurveyResult,
+): Pick<PathSurvey, Answer | "exportCount" | "unreadable"> {
+  const isUnrepaired = (id: string): boolean => {
+    const [node, answer] = [store.get("node", id), answers.get(id)];
+    if (node === undefined || answer === undefined) return node !== undefined;
+    return classify(answer) === "empty" && node.spec.availability !== "DRAIN";
+  };
+  const unreadable = [...new Set([...old.unreadable, ...unreadableIds])]
+    .filter(isUnrepaired)
+    .sort();
+  const valid = new Map([...answers].filter(([id]) => !unreadable.includes(id)));
+  const empty = old.empty.filter((id) => !unreadable.includes(id));
+  return { ...mergeAnswers(store, { ...old, empty }, valid), unreadable };
 }
 
 function mergeAnswers(

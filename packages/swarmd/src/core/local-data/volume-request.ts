@@ -248,3 +248,6 @@ export function readVolumeQuery<Name extends VolumeOperation>(
   }
   return succeed(fields as VolumeQuery<Name>);
 }
+
+/** The HTTP status of an `inspect` request for a path on a dead mount. Earlier releases answer 500, as for any failure. */
+export const deadMountStatus = 424;

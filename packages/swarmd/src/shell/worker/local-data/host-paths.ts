@@ -10,6 +10,7 @@ import {
   localIdentityPrefix,
 } from "@swarmkit/spec/directories";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
+import { deadMountStatus } from "../../../core/local-data/volume-request.ts";
 import { withoutLinks } from "./confined.ts";
 import type { DataPlace, Disk } from "./disk.ts";
 import { hasFiles } from "./marker-file.ts";
@@ -65,6 +66,23 @@ export async function isLocalPath(disk: Disk, path: string): Promise<boolean> {
   if ((await inspectPath(disk, path)).pathType === "missing")
     return await isLocalPath(disk, dirname(path));
   return (await identifyDirectory(disk, path)).startsWith(localIdentityPrefix);
+}
+
+/** The errors of a FUSE mount without its process, and of an NFS or SMB mount without its server or export. */
+const deadMountErrors: readonly unknown[] = [
+  "ENOTCONN",
+  "ECONNABORTED",
+  "ESTALE",
+  "EIO",
+  "EHOSTDOWN",
+  "ETIMEDOUT",
+];
+
+/** Lets the leader tell a dead mount from a failure that says nothing about the path, such as the engine's. */
+export function reportDeadMount(error: NodeJS.ErrnoException): never {
+  throw deadMountErrors.includes(error.code)
+    ? new VolumeError(deadMountStatus, error.message)
+    : error;
 }
 
 export async function inspectPath(disk: Disk, path: string): Promise<VolumeInspection> {

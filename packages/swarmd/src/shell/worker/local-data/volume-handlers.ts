@@ -24,6 +24,7 @@ import {
   isLocalPath,
   locateExport,
   locateSubpath,
+  reportDeadMount,
 } from "./host-paths.ts";
 import type { LocalVolumes, VolumeRequest } from "./local-volumes.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
@@ -59,7 +60,8 @@ export const handlers: Handlers = {
     }
     if (path !== undefined) {
       const staleTaskIds = query.tasks ? await volumes.listStaleTasks(path, signal) : [];
-      const [idShift, isLocal] = [await volumes.idShift(), await isLocalPath(disk, path)];
+      const isLocal = await isLocalPath(disk, path).catch(reportDeadMount);
+      const idShift = await volumes.idShift();
       if (isLocal) volumes.reports.foundLocal?.(path);
       const size = query.size && {
         bytes: await disk.measureUsage(await volumes.locateData(name, signal), signal),
