@@ -426,9 +426,10 @@ test("a move to another export advises mounting the right one", async () => {
   }
 });
 
-test("replicas that each have their own node do not wait for a choice between exports", async () => {
+test("replicas that share a mount wait for a choice between exports, even with a node each", async () => {
   const world = await startWithOtherExport({ other: "1" });
   const placement = { max_replicas_per_node: 1 };
   await submit(world, { db: writer({ labels, replicas: 2, placement }) });
-  expect(hostsOf(world).sort()).toEqual(["h1", "h2"]);
+  expect(hostsOf(world)).toEqual([]);
+  expect(await world.ctl("task why shop_db")).toContain("h1, h2 each have files there");
 });

@@ -199,9 +199,10 @@ function judgePath(state: SwarmState, task: Task, open: OpenPath): Omit<PathVerd
     !fitsOnOneNode(state.get("service", task.serviceId)?.spec ?? {});
   // Any other node would give the replica the share's bare mount point.
   const isShare = shared.length > 0 && (binding.role === "shared" || local.length === 0);
+  const mayDiffer = isPerNode && binding.role !== "shared";
+  if (survey.exportCount > 1 && binding.isWritable && !mayDiffer) return doubtRivals(open, shared);
   if (isPerNode && binding.isWritable)
     return { nodeIds: isShare ? shared : orAny(omitTaken(state, task, found)) };
-  if (survey.exportCount > 1 && binding.isWritable) return doubtRivals(open, shared);
   const ownId = findOwnCopy(state, task, binding)?.id;
   // Its node is presumed to have the files that the record shows, until it says otherwise.
   const presumed = isOnOwnDisk(binding.directory)
