@@ -1,4 +1,6 @@
 // Generates the software bill of materials (SBOM) in CycloneDX format.
+
+import { windowsNode } from "../lib/base/windows-node.ts";
 import type { BundledPackage } from "./bundled-packages.ts";
 import type { Manifest } from "./manifest.ts";
 import { macosNodes } from "./pinned-node.ts";
@@ -16,7 +18,8 @@ export function makeBillOfMaterials(
     purl: `pkg:npm/${item.name.replace("@", "%40")}@${item.version}`,
     licenses: describeLicense(item.license),
   }));
-  const nodes = [...new Set([toolchain.node, ...Object.values(macosNodes)])].map((release) => ({
+  const releases = [toolchain.node, ...Object.values(macosNodes), windowsNode.version];
+  const nodes = [...new Set(releases)].map((release) => ({
     type: "platform",
     name: "node",
     version: release,

@@ -1,7 +1,8 @@
 // The `bin` files of the npm packages, which start a program on the Node that npm installed with it.
 import { swarmctlOptions } from "../lib/base/node-options.ts";
+import { windowsNode } from "../lib/base/windows-node.ts";
 import { type programNames, startOn } from "./install-tree.ts";
-import { macosNodes, windowsNode } from "./pinned-node.ts";
+import { macosNodes } from "./pinned-node.ts";
 
 type ProgramName = (typeof programNames)[number];
 
@@ -48,7 +49,7 @@ function fail(message) {
 const { join } = require("path");
 let node = process.execPath;
 try {
-  node = require.resolve("${windowsNode}/bin/node.exe");
+  node = require.resolve("${windowsNode.name}/bin/node.exe");
 } catch {
   // npm has no Node for Windows on ARM. There, swarmctl checks the version of the system's Node.
   if (process.arch === "x64") fail("swarmctl: ${missingNode}");

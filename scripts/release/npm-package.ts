@@ -1,5 +1,6 @@
 // Builds npm tarballs, which can be installed without being published to a registry.
 import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
+import { windowsNode } from "../lib/base/windows-node.ts";
 import { compress } from "./compress.ts";
 import {
   type Architecture,
@@ -10,7 +11,7 @@ import {
 } from "./install-tree.ts";
 import type { Manifest } from "./manifest.ts";
 import { makeShellLauncher, makeWindowsLauncher } from "./npm-launchers.ts";
-import { macosNodes, nodePackage, windowsNode } from "./pinned-node.ts";
+import { macosNodes, nodePackage } from "./pinned-node.ts";
 
 /** Packs the files, which must include a package.json, into a tarball. */
 export async function packForNpm(
@@ -48,7 +49,7 @@ export function makeWindowsPackage(
   files: readonly TreeFile[],
   manifest: Manifest,
 ): readonly TreeFile[] {
-  const nodes = { [windowsNode]: manifest.toolchain.node };
+  const nodes = { [windowsNode.name]: windowsNode.version };
   const client = files.filter(({ path }) => !path.endsWith("/swarmd.cjs"));
   return [...makeEntryFiles(manifest, ["win32"], nodes, makeWindowsLauncher), ...client];
 }

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
+import { windowsNode } from "../../scripts/lib/base/windows-node.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { macosNodes } from "../../scripts/release/pinned-node.ts";
@@ -45,8 +46,12 @@ test.each([
   expect(await start("swarmd")).toMatchObject(os === "linux" ? started("swarmd") : refused);
 });
 
-test("Node for macOS has the toolchain's major version", () => {
-  const versions = [readManifest().toolchain.node, ...Object.values(macosNodes)];
+test("Node for macOS and Windows has the toolchain's major version", () => {
+  const versions = [
+    readManifest().toolchain.node,
+    ...Object.values(macosNodes),
+    windowsNode.version,
+  ];
   expect(new Set(versions.map((version) => version.split(".")[0])).size).toBe(1);
 });
 
