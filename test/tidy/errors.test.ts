@@ -1,5 +1,7 @@
 // docs/reference/errors.md lists exactly the codes that the programs have, and none is declared without being used.
+
 import { expect, test } from "vitest";
+import { actionKinds } from "../../packages/spec/src/text/index.ts";
 import { exitCodes } from "../../packages/swarmctl/src/base/errors.ts";
 import type { ApiCode } from "../../packages/swarmd/src/core/lib/outcome.ts";
 import { toStatus } from "../../packages/swarmd/src/shell/grpc/rpc-error.ts";
@@ -61,6 +63,10 @@ test("docs/reference/errors.md lists swarmctl's kinds of errors with their exit 
     Number(status),
   ]);
   expect(Object.fromEntries(rows)).toEqual(exitCodes);
+});
+
+test("docs/reference/errors.md lists the kinds of actions", () => {
+  expect(compare(actionKinds, listed("Actions"))).toEqual([]);
 });
 
 test("every code of swarmd is used", () => {

@@ -1039,7 +1039,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 subject string
 4 reason string
 5 remedy string
-6 risk string oneof=consent`,
+6 risk string oneof=consent
+7 action RemedyAction`,
   FloatingIpPlan: `swarmkit.extension.v1.FloatingIpPlan
 1 address string
 2 peers string repeated
@@ -2035,6 +2036,11 @@ export const messages: Readonly<Record<string, string>> = {
 4 completed string`,
   ReleaseResponse: `swarmkit.extension.v1.ReleaseResponse
 1 service Service`,
+  RemedyAction: `swarmkit.extension.v1.RemedyAction
+1 kind string
+2 name string
+3 node string
+4 revision uint32`,
   RemoveBackupsRequest: `swarmkit.extension.v1.RemoveBackupsRequest
 1 backup_ids string repeated`,
   RemoveBackupsResponse: `swarmkit.extension.v1.RemoveBackupsResponse`,

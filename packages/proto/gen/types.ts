@@ -1943,6 +1943,8 @@ export interface Finding extends Message {
    * At most one of `consent` is set.
    */
   readonly risk?: string | undefined;
+  /** The first command of the remedy, if that is complete. */
+  readonly action?: RemedyAction | undefined;
 }
 
 /** The same for all nodes. */
@@ -4090,6 +4092,18 @@ export interface ReleaseResponse extends Message {
   readonly service?: Service | undefined;
 }
 
+/** A command as data. A client ignores an action whose kind it does not know, or that has a field that it does not expect. */
+export interface RemedyAction extends Message {
+  /** Such as "rollback" or "activate". */
+  readonly kind: string;
+  /** The name or ID of the object to act on. Empty for the swarm. */
+  readonly name: string;
+  /** The node that has a copy of a volume. */
+  readonly node: string;
+  /** The revision of a stack. */
+  readonly revision: number;
+}
+
 /** Names the backups. */
 export interface RemoveBackupsRequest extends Message {
   readonly backupIds: readonly string[];
@@ -6071,6 +6085,7 @@ export interface MessageTypes {
   readonly RefusedChange: RefusedChange;
   readonly ReleaseCopyRequest: ReleaseCopyRequest;
   readonly ReleaseResponse: ReleaseResponse;
+  readonly RemedyAction: RemedyAction;
   readonly RemoveBackupsRequest: RemoveBackupsRequest;
   readonly RemoveBackupsResponse: RemoveBackupsResponse;
   readonly RemoveCertificateRequest: RemoveCertificateRequest;

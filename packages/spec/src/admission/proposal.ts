@@ -31,6 +31,7 @@ import type { FileReference } from "../pods/file-targets.ts";
 import { isPending } from "../problems/membership.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import type { GivenRemedy } from "../text/action.ts";
 
 /** One request, in the field that is named after its RPC. */
 export interface AdmittedChange extends Partial<PlannedChange> {
@@ -367,9 +368,8 @@ function confine(state: SwarmState, stacks: readonly string[]): SwarmState {
 }
 
 /** What a rule has found. The table adds the code and the severity. */
-export interface Objection {
+export interface Objection extends GivenRemedy {
   readonly reason: string;
-  readonly remedy?: string;
   /** By default, the object that the rule was given. */
   readonly subject?: string;
   /** Refuses the request of any client that does not accept this name. */

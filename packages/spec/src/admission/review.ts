@@ -3,6 +3,7 @@
 import type { ChangeIntent, Finding } from "@swarmkit/proto/types";
 import type { SpecRefusal } from "../checks/refusal.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { toActionField } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { findOtherStacks } from "./added-writers.ts";
 import { type AdmissionFacts, type AdmittedChange, type Objection, Proposal } from "./proposal.ts";
@@ -69,9 +70,10 @@ export function* reviewInSteps(
 
 function toFinding(
   code: string,
-  { reason, remedy = "", risk, status, subject = "" }: Objection,
+  objection: Objection,
   intent: ChangeIntent | undefined,
 ): ReviewFinding & { readonly severity: "error" | "warning" } {
+  const { reason, remedy = "", risk, status, subject = "" } = objection;
   const isAccepted =
     intent !== undefined &&
     (intent.acceptedCodes.includes(code) || intent.acceptedRisks.some((it) => it === risk));
@@ -89,6 +91,7 @@ function toFinding(
     reason,
     // The user has already chosen to go ahead.
     remedy: isAccepted ? "" : adviseConsent({ remedy, risk }, intent),
+    ...(!isAccepted && toActionField(objection)),
     ...(risk !== undefined && { risk }),
     status: status ?? "failed-precondition",
   };

@@ -1,5 +1,6 @@
 import type { SwarmProblem } from "@swarmkit/proto/types";
 import { compareText } from "../index.ts";
+import { readAction, toActionField } from "../text/action.ts";
 import type { Reason } from "./reason.ts";
 
 /** What a detector reports. */
@@ -67,20 +68,26 @@ export function toProblemList(problems: readonly Problem[]): readonly SwarmProbl
 }
 
 function toMessage({ code, name, reasons, severity, ...rest }: Problem): SwarmProblem {
-  const causes = reasons.length > 0 ? reasons : [{ why: rest.title, remedy: "" }];
-  const findings = causes.slice(0, reasonsMax).map(({ remedy, why }) => ({
+  const causes: readonly Reason[] =
+    reasons.length > 0 ? reasons : [{ why: rest.title, remedy: "" }];
+  const findings = causes.slice(0, reasonsMax).map(({ why, ...advice }) => ({
     code,
     severity,
     subject: name,
     reason: why.slice(0, textLengthMax),
-    remedy: remedy.slice(0, textLengthMax),
+    remedy: advice.remedy.slice(0, textLengthMax),
+    ...toActionField(advice),
   }));
   return { ...rest, changedAt: Math.floor(rest.changedAt), findings };
 }
 
 export function readProblem({ findings, ...rest }: SwarmProblem): Problem {
   const { code = "", severity, subject = "" } = findings[0] ?? {};
-  const reasons = findings.map(({ reason, remedy }) => ({ why: reason, remedy }));
+  const reasons = findings.map(({ action, reason, remedy }) => ({
+    why: reason,
+    remedy,
+    ...readAction(action),
+  }));
   return {
     code,
     severity: severity === "error" ? "error" : "warning",

@@ -1,8 +1,8 @@
-import { splitClauses } from "../text/index.ts";
+import { type Remedy, splitClauses } from "../text/index.ts";
+
 /** A reason why a task is not running, and its remedy. */
-export interface Reason {
+export interface Reason extends Remedy {
   readonly why: string;
-  readonly remedy: string;
 }
 
 /** Reads a message of the form `cause; remedy`. The remedy is empty if the message has none. */

@@ -1,5 +1,15 @@
 // Names, times and quantities as people read them.
 export {
+  type Action,
+  actionKinds,
+  advise,
+  formatAction,
+  keepAction,
+  type Remedy,
+  readAction,
+  toActionField,
+} from "./action.ts";
+export {
   type Advice,
   formatAdvice,
   formatRemedy,

@@ -1,6 +1,6 @@
 // User-facing errors: what failed, why, and what to do, and a stable exit code for scripts (see the README).
 
-import { formatAdvice } from "@swarmkit/spec/text";
+import { formatAdvice, type Remedy } from "@swarmkit/spec/text";
 /** The kinds of failure, each with its exit code. */
 export const exitCodes = {
   /** The request was rejected or failed. */
@@ -24,10 +24,9 @@ export const exitCodes = {
 
 export type ErrorKind = keyof typeof exitCodes;
 
-export interface ErrorParts {
+export interface ErrorParts extends Remedy {
   readonly what: string;
   readonly why: string;
-  readonly remedy: string;
 }
 
 /** Formats `LABEL: WHAT: WHY`, and the remedy below it. The label is `Error`, or the name of a host. */

@@ -1,5 +1,6 @@
 // Formats errors for stderr, as text or a JSON object.
 
+import { keepAction } from "@swarmkit/spec/text";
 import { CliError, CommandExit, exitCodes, formatError } from "../base/errors.ts";
 import { describeRpcError, preferOwnRemedy, RpcError } from "./rpc-error.ts";
 
@@ -26,7 +27,8 @@ export function reportError(error: unknown, options: ReportOptions): ErrorReport
   if (known.isSilent) return { text: "", exitCode };
   const background = options.isDebug ? known.background : undefined;
   if (options.isJson) {
-    const content = { kind: known.kind, ...known.parts, exitCode, background };
+    const { action } = keepAction(known.parts);
+    const content = { kind: known.kind, ...known.parts, action, exitCode, background };
     return { text: `${JSON.stringify({ error: content })}\n`, exitCode };
   }
   const parts = preferOwnRemedy(known, options.words);

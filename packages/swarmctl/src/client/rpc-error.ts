@@ -1,6 +1,6 @@
 // Maps gRPC statuses to user-facing errors.
 import type { Finding } from "@swarmkit/proto/types";
-import { parseAdvice, wireTexts } from "@swarmkit/spec/text";
+import { parseAdvice, readAction, wireTexts } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind, type ErrorParts } from "../base/errors.ts";
 
 /** An error status returned by a manager. */
@@ -124,7 +124,7 @@ export function describeRpcError(error: RpcError, command: string): CliError {
   const why = error.message.replace(/\.$/, "") || "the manager gave no reason";
   const { finding } = error;
   const own = finding?.remedy
-    ? { why: finding.reason, remedy: finding.remedy }
+    ? { why: finding.reason, remedy: finding.remedy, ...readAction(finding.action) }
     : wireTexts.parseRemedy(why);
   return new CliError(
     kind,

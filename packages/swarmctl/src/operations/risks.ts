@@ -2,13 +2,14 @@
 
 import type { Finding } from "@swarmkit/proto/types";
 import { adviseAcceptance, formatFinding, withIntent } from "@swarmkit/spec/admission";
+import { readAction } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "./command/context.ts";
 import { printFindings } from "./print-findings.ts";
 
 /** `risk` is the name that --accept-risk takes. */
-export type Risk = Pick<Finding, "reason" | "remedy" | "risk">;
+export type Risk = Pick<Finding, "reason" | "remedy" | "risk"> & { readonly action?: unknown };
 
 export type RiskContext = Pick<CommandContext, "acceptedRisks" | "confirm" | "onRisk" | "tell">;
 
@@ -35,7 +36,7 @@ export async function confirmRisks(
   if (confirm === undefined) {
     tellRisks(context, open.slice(0, -1));
     const remedy = [last.remedy, adviseAcceptance(names)].filter(Boolean).join("; ");
-    throw new CliError("failed", { what, why: last.reason, remedy });
+    throw new CliError("failed", { what, why: last.reason, remedy, ...readAction(last.action) });
   }
   printFindings(context, open);
   if (await confirm(`Accept ${open.length === 1 ? "this risk" : "these risks"} to your data?`))

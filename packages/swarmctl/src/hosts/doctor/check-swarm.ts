@@ -52,6 +52,7 @@ function toFinding({ code, kind, name, reasons, title }: Problem): Finding {
     what: title.startsWith(`${name} `) ? title : title.charAt(0).toLowerCase() + title.slice(1),
     why: reasons.map(({ why }) => why).join("; "),
     remedy: [...new Set(reasons.map(({ remedy }) => remedy))].join("; "),
+    ...(reasons[0]?.action && { action: reasons[0].action }),
   };
 }
 

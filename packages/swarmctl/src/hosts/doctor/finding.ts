@@ -1,3 +1,5 @@
+import type { Action } from "@swarmkit/spec/text";
+
 /** The subjects of findings, in the order in which to fix them: later ones often depend on earlier ones. */
 export const subjects = [
   /** Relevant only when installing swarmd, not when it is already running. */
@@ -29,6 +31,7 @@ export interface Finding {
   readonly why: string;
   /** A shell command for the host if one can fix the problem, otherwise instructions. */
   readonly remedy: string;
+  readonly action?: Action;
 }
 
 /** Sorts by subject, keeping the order within each subject. */

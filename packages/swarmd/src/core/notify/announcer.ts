@@ -2,6 +2,7 @@
 // a leader change can only restart a delay.
 
 import { type Problem, receiverProblemId } from "@swarmkit/spec/problems";
+import { keepAction } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import type { Verdict } from "../problems/problem-scan.ts";
@@ -173,7 +174,7 @@ function toNotice(
 ): Notice {
   const kept = reasons
     .slice(0, reasonsMax)
-    .map(({ remedy, why }) => ({ why: shorten(why), remedy: shorten(remedy) }));
+    .map((it) => ({ why: shorten(it.why), remedy: shorten(it.remedy), ...keepAction(it) }));
   return {
     id,
     kind,

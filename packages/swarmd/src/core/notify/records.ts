@@ -4,6 +4,7 @@ import { resourceKinds } from "@swarmkit/spec/labels";
 import type { Problem } from "@swarmkit/spec/problems";
 import { defineRecordKind, json, type RecordKind, selectLike } from "@swarmkit/spec/records";
 import type { StackRecord } from "@swarmkit/spec/releases";
+import { readAction } from "@swarmkit/spec/text";
 
 export const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"] as const;
 export type Format = (typeof formats)[number];
@@ -110,6 +111,9 @@ const anyNotice: Notice = {
 function toNotices(list: unknown): readonly Notice[] {
   return selectLike(list, anyNotice).map((notice) => ({
     ...notice,
-    reasons: selectLike(notice.reasons, { why: "", remedy: "" }),
+    reasons: selectLike(notice.reasons, { why: "", remedy: "" }).map(({ action, ...texts }) => ({
+      ...texts,
+      ...readAction(action),
+    })),
   }));
 }
