@@ -381,6 +381,7 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
     current.stderr,
   ).toContain(code);
   const finding = findings.find((it) => it.code === code);
+  if (code === "empty-start") expect(finding.action).toMatchObject({ kind: "restore", name: "db" });
   // swarmctl prints the remedy of a policy's error on its own line.
   const reason = code === "manual-scaling" ? finding.reason.split(": ")[0] : finding.reason;
 

@@ -26,6 +26,7 @@ import { isCronJob } from "../policies/cron-policies.ts";
 import { isGlobal, isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { listPossibleAliases } from "./export-aliases.ts";
 import { listCoveredPaths } from "./hidden-files.ts";
@@ -336,9 +337,11 @@ export function findBlockedReplicas(
       reason: before.spec.global
         ? `${name} would stay stopped on ${hosts}: ${host}, which has its data, ${cause}`
         : `${key} would stay stopped: its data keeps it on ${host}, which ${cause}`,
-      remedy: isPaused
-        ? `first run '${formatShellLine(["swarmctl", "node", "activate", host])}'`
-        : `ask only for what ${host} can provide, or first ${before.spec.global ? "make room there" : leave}`,
+      ...(isPaused
+        ? advise({ kind: "activate", name: host }, (it) => `first run ${it}`)
+        : {
+            remedy: `ask only for what ${host} can provide, or first ${before.spec.global ? "make room there" : leave}`,
+          }),
       isOnlyRisk: true,
     };
   });

@@ -17,6 +17,7 @@ import type { CopyRecord } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import {
   countReplicas,
   describeSource,
@@ -109,7 +110,7 @@ function findSavedVolumes(
     code: "empty-start",
     place: volume,
     reason: `${name} will start with an empty volume ${volume}: no node has its data, but backup ${backup.backupId} does`,
-    remedy: `to get the data back, run 'swarmctl backup restore ${name}'`,
+    ...advise({ kind: "restore", name }, (it) => `to get the data back, run ${it}`),
   }));
 }
 

@@ -8,6 +8,7 @@ import { findSilentWriters } from "../local-data/silent-writers.ts";
 import { splitMark } from "../pods/members.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
+import { advise } from "../text/action.ts";
 import {
   cachePerProposal,
   type Objection,
@@ -29,7 +30,7 @@ export function findSwappedDirectories(change: ProposedService, proposal: Propos
   const old = listWritten(before?.spec);
   const added = listWritten(after).filter(({ path }) => !old.some((it) => it.path === path));
   const home = added.length > 0 && findHome(state, stack);
-  if (!home) return undefined;
+  if (!home || stack === undefined) return undefined;
   // The records stand in for a service that has been removed or renamed.
   const had = before ? old : listDirectories(state).filter((it) => it.stack === stack);
   return added.flatMap(({ path, target }) => {
@@ -39,9 +40,14 @@ export function findSwappedDirectories(change: ProposedService, proposal: Propos
     if (current === undefined) return [];
     return {
       reason: `service ${name} would mount ${path}, but its data is in ${current}`,
-      remedy: isReturn
-        ? `the stack's home has moved, so use 'swarmctl stack rollback ${stack}', or deploy the earlier files`
-        : `deploy from ${home.directory}, or with a current swarmctl, which works from any checkout and can also change the path`,
+      ...(isReturn
+        ? advise(
+            { kind: "rollback-stack", name: stack },
+            (it) => `the stack's home has moved, so use ${it}, or deploy the earlier files`,
+          )
+        : {
+            remedy: `deploy from ${home.directory}, or with a current swarmctl, which works from any checkout and can also change the path`,
+          }),
     };
   });
 }

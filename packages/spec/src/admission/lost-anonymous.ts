@@ -26,6 +26,7 @@ import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord } from "../swarm-state.ts";
 import { compareTaskStates } from "../task-state.ts";
+import { advise, type Remedy } from "../text/action.ts";
 import { listAnonymous, targetOf } from "./mounted-data.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";
@@ -55,16 +56,18 @@ export function findDiscardedVolumes(
     const hasTime = isWanted || facts.tasks || protectsData(state, after);
     const first = roleOf(before.spec, mount) === "scratch" ? unmarkAdvice : "upgrade its node";
     const keep = protectsData(state, before.spec)
-      ? `${first} or, ${scratch}`
-      : `to keep ${hasTime ? "it, first" : "future data,"} ${adviseProtection(after)}`;
-    const remedy = canKeep(after, mount) ? keep : `such a volume cannot be kept; ${scratch}`;
+      ? { remedy: `${first} or, ${scratch}` }
+      : adviseProtection(after, `to keep ${hasTime ? "it, first" : "future data,"}`);
+    const advice = canKeep(after, mount)
+      ? keep
+      : { remedy: `such a volume cannot be kept; ${scratch}` };
     return {
       kind: tasks.length > 0 ? "drop" : undefined,
       code: "dropped-volume",
       place: targetOf(mount),
       reason: describeAnonymousLoss(`service ${name}`, describePath(...splitMark(mount.target)))
         .reason,
-      remedy,
+      ...advice,
       destroys: isWanted,
     };
   });
@@ -97,7 +100,7 @@ export function findUnreportedVolumes(
       code: "dropped-volume",
       place: "/",
       reason: `this change replaces the tasks of ${name} before their data is protected, so a replica may start without the files in its image's volumes`,
-      remedy: `turn protection on in a separate change: first ${adviseProtection(after)}`,
+      ...adviseProtection(after, "turn protection on in a separate change: first"),
     },
   ];
 }
@@ -118,12 +121,14 @@ export function findVolumesOfRuns(
 }
 
 /** A deployment would remove a label that its file lacks. */
-export function adviseProtection(spec: ServiceSpec): string {
-  const command = `swarmctl service update ${spec.annotations.name} --protect-data`;
+export function adviseProtection(spec: ServiceSpec, purpose: string): Remedy {
   const label = stackOf({ spec })
     ? `, and add '${protectDataPolicy.label}: "true"' to its deploy.labels`
     : "";
-  return `run '${command}', which restarts nothing${label}`;
+  return advise(
+    { kind: "protect-data", name: spec.annotations.name },
+    (it) => `${purpose} run ${it}, which restarts nothing${label}`,
+  );
 }
 
 export function isAnonymous(mount: Mount): boolean {
@@ -197,10 +202,13 @@ export function explainAnonymousLoss(
 export function explainLostAnonymous(
   mount: Mount,
   service: string,
-): Pick<DataChange, "reason" | "remedy"> {
+): Pick<DataChange, "action" | "reason" | "remedy"> {
   return {
     reason: `the anonymous volume at ${describePath(...splitMark(mount.target))} is lost, so service ${service} would start without its files`,
-    remedy: `to keep them, first bring them back as 'swarmctl task why ${service}' describes`,
+    ...advise(
+      { kind: "explain", name: service },
+      (it) => `to keep them, first bring them back as ${it} describes`,
+    ),
   };
 }
 

@@ -2,12 +2,13 @@
 
 import type { ChangeIntent, Finding } from "@swarmkit/proto/types";
 import { formatShellLine } from "../parse/index.ts";
+import type { Remedy } from "../text/action.ts";
 
 /** `drop` takes data away from a replica, `share` adds a writer, `split` adds replicas without the data, and `replace` overwrites it. */
 export type RiskKind = "drop" | "share" | "split" | "replace";
 
 /** A difference between a replica's data before and after a change. */
-export interface DataChange {
+export interface DataChange extends Remedy {
   /** Undefined for what was already so, which needs no consent again. */
   readonly kind: RiskKind | undefined;
   readonly code:
@@ -20,7 +21,6 @@ export interface DataChange {
   /** An earlier release has named the risk of a removed service by its data, so that name accepts it too. */
   readonly formerPlace?: string;
   readonly reason: string;
-  readonly remedy: string;
   /** Nothing could bring the data back, so even a service without protection needs consent. */
   readonly destroys?: boolean | undefined;
   /** Too often intended to be worth a warning for a service without protection. */

@@ -30,6 +30,7 @@ import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findCluster, type SwarmState } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import type { Objection, Objections, Proposal, ProposedService } from "./proposal.ts";
 
 export interface SharedVolume {
@@ -206,13 +207,15 @@ export function findUnprotectedVolumes(
       ];
     if (!isUnprotected(spec, [...proposal.eligibleNodes(spec)], findCluster(state)?.spec))
       return [];
-    const remedy = stackOf({ spec })
-      ? `add '${stickyVolumesPolicy.label}: "true"' to its deploy.labels, which is the same as --sticky-volumes`
-      : `to prevent that, run 'swarmctl service update ${name} --sticky-volumes'`;
+    const advice = stackOf({ spec })
+      ? {
+          remedy: `add '${stickyVolumesPolicy.label}: "true"' to its deploy.labels, which is the same as --sticky-volumes`,
+        }
+      : advise({ kind: "make-sticky", name }, (it) => `to prevent that, run ${it}`);
     return [
       {
         reason: `service ${name} stores data in local ${nameVolumes(spec)}: ${unprotectedRisk}`,
-        remedy,
+        ...advice,
       },
     ];
   });

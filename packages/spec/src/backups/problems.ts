@@ -7,6 +7,7 @@ import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-po
 import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
+import { type Action, advise, type Remedy } from "../text/action.ts";
 import { adviseRetry, formatRestoreCommand } from "../text/restore-command.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
 import { offerCancel } from "./holds.ts";
@@ -30,7 +31,7 @@ import { verificationRecords } from "./verification.ts";
 const toleratedCheckFailures = 2;
 const swarm = { name: swarmKey, serviceId: "" };
 
-export interface BackupProblem {
+export interface BackupProblem extends Remedy {
   /** A name has at most one problem of each code. A backup that is both overdue and failing is `backup-overdue`. */
   readonly code:
     | "backup-failed"
@@ -50,7 +51,6 @@ export interface BackupProblem {
   readonly serviceId: string;
   readonly what: string;
   readonly why: string;
-  readonly remedy: string;
 }
 
 export const backupRecordKinds: readonly Pick<RecordKind<unknown>, "kind" | "namePrefix">[] = [
@@ -130,37 +130,51 @@ function checkStatus(
   const isLate = isOverdue || (nextAt > 0 && nextAt + overdueMs <= nowMs);
   if (schedule === "" || (error === "" && !isLate)) return [];
   const subject = name === swarmKey ? "the swarm" : name;
-  const argument = name === swarmKey ? "" : ` ${name}`;
   const code = isLate ? "backup-overdue" : "backup-failed";
   const what =
     name === swarmKey && isOutdated
       ? "the recovered swarm has not taken the repository over, and saves no backups"
       : `the backup of ${subject} ${isLate ? "is overdue" : "has failed"}`;
-  const explain = (why: string, remedy: string): readonly BackupProblem[] => [
-    { code, name, serviceId, what, why, remedy },
+  const explain = (why: string, advice: Remedy): readonly BackupProblem[] => [
+    { code, name, serviceId, what, why, ...advice },
   ];
   if (!isEnabled)
-    return explain("backups are not enabled", "run 'swarmctl backup enable LOCATION'");
+    return explain("backups are not enabled", { remedy: "run 'swarmctl backup enable LOCATION'" });
   if (error !== "")
-    return explain(error, adviseRetry(error, `run 'swarmctl backup run${argument}'`));
+    return explain(
+      error,
+      retry(error, name === swarmKey ? { kind: "back-up-swarm" } : { kind: "back-up", name }),
+    );
+  const status = { kind: "backup-status" } as const;
   if (isRunning)
-    return explain("it is still running", "wait; 'swarmctl backup status' shows the result");
+    return explain(
+      "it is still running",
+      advise(status, (it) => `wait; ${it} shows the result`),
+    );
   return explain(
     "the leader has not started it",
-    "run 'swarmctl backup status' to see whether another backup or restore is running; if none is, check that the leader runs a current swarmd",
+    advise(
+      status,
+      (it) =>
+        `run ${it} to see whether another backup or restore is running; if none is, check that the leader runs a current swarmd`,
+    ),
   );
+}
+
+function retry(error: string, action: Action): Remedy {
+  return advise(action, (it) => adviseRetry(error, `run ${it}`));
 }
 
 function checkIntegrity({ damage, error, failures }: CheckRecord): readonly BackupProblem[] {
   if (damage !== "") {
     const what = "the backup repository is damaged";
-    const remedy = "run 'swarmctl backup repair'";
-    return [{ ...swarm, code: "backup-damaged", what, why: damage, remedy }];
+    const advice = advise({ kind: "repair-backups" });
+    return [{ ...swarm, code: "backup-damaged", what, why: damage, ...advice }];
   }
   if (failures <= toleratedCheckFailures) return [];
   const what = "the backup repository cannot be checked";
-  const remedy = adviseRetry(error, "run 'swarmctl backup check'");
-  return [{ ...swarm, code: "backup-check-failed", what, why: error, remedy }];
+  const advice = retry(error, { kind: "check-backups" });
+  return [{ ...swarm, code: "backup-check-failed", what, why: error, ...advice }];
 }
 
 function checkSchedule(name: string, status: BackupStatus): readonly BackupProblem[] {
@@ -201,15 +215,16 @@ function checkRestore(
 }
 
 function checkRecovery({ imagesError, phase }: RecoveryRecord): readonly BackupProblem[] {
-  const recover = "run 'swarmctl backup recover'";
+  const recover = advise({ kind: "recover" });
   if (phase !== "done") {
     const what = "the recovery of the swarm is unfinished";
     const why = `${phase === "data" ? "services without their data" : "all services"}, cron jobs and backups wait for it`;
-    const remedy = phase === "joining" ? `when all hosts have joined, ${recover}` : recover;
-    return [{ ...swarm, code: "recovery-unfinished", what, why, remedy }];
+    const advice =
+      phase === "joining" ? { remedy: `when all hosts have joined, ${recover.remedy}` } : recover;
+    return [{ ...swarm, code: "recovery-unfinished", what, why, ...advice }];
   }
   if (imagesError === "") return [];
   const what = "the recovery could not restore all pushed images";
-  const remedy = `fix the cause, then ${recover}`;
-  return [{ ...swarm, code: "recovery-lacks-images", what, why: imagesError, remedy }];
+  const advice = advise(recover.action, (it) => `fix the cause, then run ${it}`);
+  return [{ ...swarm, code: "recovery-lacks-images", what, why: imagesError, ...advice }];
 }

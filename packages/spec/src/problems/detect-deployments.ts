@@ -10,6 +10,7 @@ import {
 } from "../deployments/records.ts";
 import { stackOf } from "../stack/labels.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
+import { type Action, advise } from "../text/action.ts";
 import type { Verdicts } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
@@ -56,7 +57,7 @@ function explain(
     return {
       noun: "removal",
       why: `these may remain: ${pending.join(", ")}`,
-      remedy: `run 'swarmctl stack rm ${stack}' again`,
+      ...advise({ kind: "remove-stack", name: stack }, (it) => `run ${it} again`),
     };
   const exists = (name: string): boolean => state.find("service", { by: "name", name }).length > 0;
   const groups = {
@@ -71,16 +72,23 @@ function explain(
   const why = [...lists.map(([label, names]) => `${label}: ${names.join(", ")}`), ...more].join(
     "; ",
   );
-  const rollBack = (number: number): string =>
-    `run 'swarmctl stack rollback ${stack} --to ${number}'`;
+  const rollBack = (revision: number): Action => ({
+    kind: "rollback-stack",
+    name: stack,
+    revision,
+  });
   const [verb, , target = ""] = cause.split(" ");
   if (verb === "rollback")
-    return { noun: "rollback", why, remedy: `${rollBack(Number(target))} to finish it` };
+    return {
+      noun: "rollback",
+      why,
+      ...advise(rollBack(Number(target)), (it) => `run ${it} to finish it`),
+    };
   const good = listStackRevisions(state, stack).findLast(({ outcome }) => outcome === "deployed");
   // The state of a stack that existed before would be revision 1.
   const isFirst = findOwnRevision(state, stack, record)?.number === 1;
   const otherWay = isFirst ? `run 'swarmctl stack rm ${stack}'` : "deploy the earlier files";
-  const wayBack = good ? rollBack(good.number) : otherWay;
+  const wayBack = good ? advise(rollBack(good.number)).remedy : otherWay;
   const remedy = `repeat 'swarmctl stack deploy ${stack}' with the same files and flags to finish it, or ${wayBack} to go back`;
   return { noun: "deployment", why, remedy };
 }

@@ -1,7 +1,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { findFloatingIp, hasAddress, listReports, type NodeReport } from "../floating-ip.ts";
-import { formatShellLine } from "../parse/index.ts";
 import { nameSome } from "../parse/name-some.ts";
+import { advise, type Remedy } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
@@ -31,8 +31,8 @@ export function judgeFloatingIp(
   const live = nodes.filter(({ status }) => status.state !== "DOWN");
   const reports = listReports(live).filter((report) => report.address === address);
   const holders = reports.filter(hasAddress);
-  const found = (code: Code, text: string, why: string, remedy: string): Detection<Code> => ({
-    ...warning(code, "swarm", address, `The floating IP ${address} ${text}`, { why, remedy }),
+  const found = (code: Code, text: string, why: string, advice: Remedy): Detection<Code> => ({
+    ...warning(code, "swarm", address, `The floating IP ${address} ${text}`, { why, ...advice }),
     severity: code === "floating-ip-degraded" ? "warning" : "error",
   });
   const obstacles = describeProblems(reports) || "no candidate is ready";
@@ -42,32 +42,36 @@ export function judgeFloatingIp(
       ? "install keepalived on at least two nodes ('swarmctl up' does on managers), and use an unused address of their subnet"
       : "use an unused address of the nodes' subnet";
   if (holders.length === 0)
-    return found("floating-ip-unheld", "is on no node", obstacles, candidateRemedy);
+    return found("floating-ip-unheld", "is on no node", obstacles, { remedy: candidateRemedy });
   if (holders.length > 1) {
     const why = `${nameNodes(holders)} do not receive each other's VRRP packets`;
     const remedy = "allow IP protocol 112 between the nodes, in every firewall and security group";
-    return found("floating-ip-conflict", "is on several nodes", why, remedy);
+    return found("floating-ip-conflict", "is on several nodes", why, { remedy });
   }
   if (holders[0]?.role === "elected") {
     const remedy = "check the address, and the takeover executable's messages in swarmd's log";
-    return found("floating-ip-unheld", "is routed to no node", obstacles, remedy);
+    return found("floating-ip-unheld", "is routed to no node", obstacles, { remedy });
   }
   const hasStandby = reports.some(({ role, unfit }) => role === "standby" && unfit === "");
   const failing = reports.filter(
     (it) => it.source && (it.problem || (it.unfit && (it.role === "holder" || !hasStandby))),
   );
   if (failing.length > 0) {
-    const remedy = [...new Set(failing.map(toRemedy))].join("; ");
-    return found("floating-ip-degraded", "is at risk", describeProblems(failing), remedy);
+    const advice = failing.map(toRemedy);
+    const remedy = [...new Set(advice.map((it) => it.remedy))].join("; ");
+    return found("floating-ip-degraded", "is at risk", describeProblems(failing), {
+      ...advice[0],
+      remedy,
+    });
   }
   if (live.length === 1 || hasStandby) return undefined;
-  return found("floating-ip-degraded", "cannot fail over", obstacles, candidateRemedy);
+  return found("floating-ip-degraded", "cannot fail over", obstacles, { remedy: candidateRemedy });
 }
 
-function toRemedy({ node, problem }: NodeReport): string {
+function toRemedy({ node, problem }: NodeReport): Remedy {
   return problem === "" && node.spec.availability === "DRAIN"
-    ? `run 'swarmctl node update --availability active ${formatShellLine([nodeName(node)])}', or add a candidate`
-    : "fix the cause on those hosts";
+    ? advise({ kind: "activate", name: nodeName(node) }, (it) => `run ${it}, or add a candidate`)
+    : { remedy: "fix the cause on those hosts" };
 }
 
 function describeProblems(reports: readonly NodeReport[]): string {

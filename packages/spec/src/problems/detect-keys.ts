@@ -1,6 +1,8 @@
 // Added users who are about to lose their access. Logins renew their own keys.
+
 import { expiryNoticeMs, keyRecords, userRecords } from "../access/records.ts";
 import { findResources, listRecords } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import { type Verdicts, warning } from "./problem.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
@@ -21,7 +23,10 @@ export function detectExpiringKeys({ nowMs, state }: SwarmFacts): Verdicts<"key-
     const title = `The key of user ${name} ${leftMs > 0 ? "expires soon" : "has expired"}`;
     return warning("key-expiring", "user", name, title, {
       why: "the user has no key that lasts longer; 'swarmctl user ls' shows the expiry",
-      remedy: `run 'swarmctl user add-key ${name}' and replace the credential, or 'swarmctl user revoke ${name}'`,
+      ...advise(
+        { kind: "add-key", name },
+        (it) => `run ${it} and replace the credential, or 'swarmctl user revoke ${name}'`,
+      ),
     });
   });
 }

@@ -1,6 +1,8 @@
 // Receivers that do not get their notifications. The monitor of a heartbeat reports its absence by itself.
+
 import { resourceKinds } from "../labels.ts";
 import { findResources } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import { type Verdicts, warning } from "./problem.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
@@ -18,7 +20,11 @@ export function detectFailingReceivers({ state }: SwarmFacts): Verdicts<"receive
     const title = `Notifications do not reach receiver ${name}`;
     const found = warning("receiver-failing", "receiver", name, title, {
       why: `a delivery has failed: ${error}`,
-      remedy: `check the receiver's URL and format with 'swarmctl notify test ${name}'; the leader retries each message for 24 hours`,
+      ...advise(
+        { kind: "test-receiver", name },
+        (it) =>
+          `check the receiver's URL and format with ${it}; the leader retries each message for 24 hours`,
+      ),
     });
     return { ...found, id: receiverProblemId(id) };
   });

@@ -39,8 +39,8 @@ import {
 } from "../policies/index.ts";
 import { indexesVolumes } from "../policies/mixed-managers.ts";
 import { findCluster, findRecord, type SwarmState } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import { nameSome } from "../text/names.ts";
-import { formatRevertCommand } from "../text/restore-command.ts";
 import { formatSpan } from "../text/time.ts";
 import { describeProblems } from "./explain-certificates.ts";
 import { type Detection, type Verdicts, warning } from "./problem.ts";
@@ -52,8 +52,8 @@ const zoneLabels = ["zone", "availability_zone", "topology.kubernetes.io/zone", 
 
 export function detectBackups({ nowMs, state }: SwarmFacts): Verdicts<BackupProblem["code"]> {
   const problems = findBackupProblems(state, nowMs);
-  return problems.map(({ code, name, remedy, serviceId, what, why }) => ({
-    ...warning(code, "backup", name, what.replace(/^the /, "The "), { why, remedy }),
+  return problems.map(({ code, name, serviceId, what, ...reason }) => ({
+    ...warning(code, "backup", name, what.replace(/^the /, "The "), reason),
     // A failed backup becomes overdue, which is still the same problem.
     id: `${code === "backup-overdue" ? "backup-failed" : code}/${name}`,
     severity:
@@ -149,7 +149,11 @@ function warnOfLeftFiles(
 ): Divergence {
   return warning("volume-diverged", "volume", name, `${name} has diverged on ${left} and ${used}`, {
     why: `a replica has continued on ${used} without the files that it had written on ${left}`,
-    remedy: `put them back with '${formatRevertCommand(name, left)}', which keeps the present ones as an old copy, or give them up with '${giveUp}'`,
+    ...advise(
+      { kind: "revert-copy", name, node: left },
+      (it) =>
+        `put them back with ${it}, which keeps the present ones as an old copy, or give them up with '${giveUp}'`,
+    ),
   });
 }
 
@@ -218,7 +222,11 @@ export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"d
     .map((name) =>
       warning("data-unprotected", "service", name, `Replicas of ${name} can switch directories`, {
         why: "several nodes have their own files at its bind mount's path, and a replica that fails over gets another one's",
-        remedy: `run 'swarmctl service update --sticky-volumes ${name}', or accept the risk with --sticky-volumes=false; for a relative path, 'swarmctl stack deploy' is enough`,
+        ...advise(
+          { kind: "make-sticky", name },
+          (it) =>
+            `run ${it}, or accept the risk with --sticky-volumes=false; for a relative path, 'swarmctl stack deploy' is enough`,
+        ),
       }),
     );
   if (names.length === 0) return directories;
@@ -227,8 +235,11 @@ export function detectUnprotectedData({ nodes, state }: SwarmFacts): Verdicts<"d
     ...directories,
     warning("data-unprotected", "swarm", "sticky-volumes", title, {
       why: unprotectedRisk,
-      remedy:
-        "run 'swarmctl cluster update --defaults safe' to make tasks wait for their data, or accept the risk with --sticky-volumes=false, which 'service update' has too",
+      ...advise(
+        { kind: "use-safe-defaults" },
+        (it) =>
+          `run ${it} to make tasks wait for their data, or accept the risk with --sticky-volumes=false, which 'service update' has too`,
+      ),
     }),
   ];
 }
@@ -302,9 +313,9 @@ export function detectCertificates(facts: SwarmFacts): Verdicts<"gateway-certifi
   return (facts.listCertificates?.() ?? []).flatMap((certificate) => {
     const { id, name } = certificate;
     const title = `Certificate ${name} needs attention`;
-    const remedy = "see 'swarmctl gateway status'";
+    const advice = advise({ kind: "gateway-status" }, (it) => `see ${it}`);
     return describeProblems([certificate], facts.nowMs).map((why) => ({
-      ...warning("gateway-certificate", "certificate", name, title, { why, remedy }),
+      ...warning("gateway-certificate", "certificate", name, title, { why, ...advice }),
       id: `certificate/${id}`,
     }));
   });

@@ -46,6 +46,7 @@ import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
+import { type Action, formatAction, type Remedy } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative, formatSpan } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
@@ -161,7 +162,7 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
       remedy: `on those nodes, unmount the share at ${volume}, and mount it again; to start without its files, run '${choose} --force'`,
     };
   const contested = adviseOnRivals(task, volume);
-  if (contested !== undefined) return { why, remedy: contested };
+  if (contested !== undefined) return { why, ...contested };
   if (volume.startsWith("/"))
     return {
       why,
@@ -182,21 +183,22 @@ function adviseOnLackedFiles({ nodeId, serviceAnnotations, status }: Task, volum
 }
 
 /** Returns undefined unless one of the directories is known to be later, or the stack's home has to move with the choice. */
-function adviseOnRivals({ status }: Task, path: string): string | undefined {
+function adviseOnRivals({ status }: Task, path: string): Remedy | undefined {
   const [later] = wireTexts.laterDirectory.parse(status.err) ?? [];
   const [home, directory] = wireTexts.contestedHome.parse(status.err) ?? [];
   if (later === undefined && home === undefined) return undefined;
-  const choose = (node: string): string =>
-    formatShellLine(["swarmctl", "volume", "choose", path, "--node", node]);
+  const choose = (node: string): Action => ({ kind: "choose-copy", name: path, node });
   const node = later === undefined || later.includes(" ") ? "NODE" : later;
   const take =
     home === undefined
-      ? choose(node)
+      ? formatAction(choose(node))
       : formatShellLine(["swarmctl", "stack", "deploy", "--home", `${node}:${directory}`]);
-  const keep = choose(home ?? "NODE");
-  return later === undefined
-    ? `look at that path on those nodes; to keep the files on ${home}, run '${keep}'; to continue with another node's, run '${take}'`
-    : `to continue with the later files, run '${take}' once that node is up; to keep the earlier ones, run '${keep} --force'`;
+  const keep = formatAction(choose(home ?? "NODE"));
+  const remedy =
+    later === undefined
+      ? `look at that path on those nodes; to keep the files on ${home}, run '${keep}'; to continue with another node's, run '${take}'`
+      : `to continue with the later files, run '${take}' once that node is up; to keep the earlier ones, run '${keep} --force'`;
+  return { remedy, ...(home === undefined && node === later && { action: choose(node) }) };
 }
 
 export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Reason[] {

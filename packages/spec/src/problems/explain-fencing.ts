@@ -1,4 +1,5 @@
 // Explains the waits and stops that --stop-after causes, and finds the tasks that it does not cover.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isFenced } from "../fencing.ts";
 import { isWanted } from "../index.ts";
@@ -6,6 +7,7 @@ import { stopAfterPolicy } from "../policies/container-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isOnNode } from "../task-assignment.ts";
+import { advise } from "../text/action.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import { type Verdicts, warning } from "./problem.ts";
 import type { Reason } from "./reason.ts";
@@ -44,7 +46,10 @@ export function detectUnfenced(service: Service, { state }: SwarmFacts): Verdict
   const lost = explainLostUnfenced(state, service);
   const reason = lost ?? {
     why: `task ${first.task.id} started without --stop-after`,
-    remedy: `let the update replace it; 'swarmctl task why ${name}' shows what the update is waiting for`,
+    ...advise(
+      { kind: "explain", name },
+      (it) => `let the update replace it; ${it} shows what the update is waiting for`,
+    ),
   };
   const title = `Service ${name} is not fenced yet`;
   return [{ ...warning("task-unfenced", "service", name, title, reason), isQuiet: !lost }];

@@ -1,7 +1,8 @@
 // Names the fault that makes a node unfit, and its remedy.
+
 import type { Node } from "@swarmkit/proto/types";
 import { type HostFault, judgeFitness } from "../fitness/index.ts";
-import { formatShellLine } from "../parse/index.ts";
+import { advise } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import type { Reason } from "./reason.ts";
 
@@ -20,14 +21,19 @@ export function explainFault(node: Node): FaultExplanation | undefined {
     ? `${placement} until it recovers`
     : "its tasks may have stopped, and are not replaced until it responds";
   const isFull = fault.kind === "starts-failing" && /no space left/i.test(fault.detail);
-  const prune = `free disk space, for example with 'swarmctl node prune ${formatShellLine([nodeName(node)])}'`;
-  return { summary, why: `${why}: ${effect}`, remedy: isFull ? prune : remedy };
+  const prune = advise(
+    { kind: "prune", name: nodeName(node) },
+    (it) => `free disk space, for example with ${it}`,
+  );
+  return { summary, why: `${why}: ${effect}`, ...(isFull ? prune : { remedy }) };
 }
 
 /** The same as a list, for a task or a service. */
 export function listFaults(node: Node | undefined): readonly Reason[] {
   const fault = node && explainFault(node);
-  return fault === undefined ? [] : [{ why: fault.why, remedy: fault.remedy }];
+  if (fault === undefined) return [];
+  const { summary, ...reason } = fault;
+  return [reason];
 }
 
 /** For a node that has not reported the fault itself. */

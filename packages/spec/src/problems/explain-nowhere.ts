@@ -1,5 +1,6 @@
 import type { Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../index.ts";
+import { advise } from "../text/action.ts";
 import type { Reason } from "./reason.ts";
 
 /** Explains why a global service has no eligible node. Returns undefined if it has one. */
@@ -11,7 +12,7 @@ export function explainNowhere(spec: ServiceSpec, nodes: readonly Node[]): Reaso
   if (allowed.length > 0 || constraints.length === 0) {
     return {
       why: "all eligible nodes are down or drained",
-      remedy: "run 'swarmctl node ls' to check them",
+      ...advise({ kind: "list-nodes" }, (it) => `run ${it} to check them`),
     };
   }
   return {

@@ -16,6 +16,7 @@ import {
 import { adviseOnEarlierRelease } from "../placement/reasons.ts";
 import { listMembers } from "../pods/members.ts";
 import { ownerIdOf } from "../releases/runs.ts";
+import { advise, type Remedy } from "../text/action.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../text/quantity.ts";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
@@ -48,7 +49,7 @@ interface Refinement {
   /** Appended to the scheduler's text. */
   detail?(situation: Situation): string;
   /** Replaces the reason's general remedy. */
-  remedy?(situation: Situation): string | undefined;
+  remedy?(situation: Situation): Remedy | string | undefined;
 }
 
 const refinements: Readonly<Partial<Record<ReasonCode, Refinement>>> = {
@@ -118,11 +119,13 @@ export function explainPlacement(
     const detail = refinement?.detail?.(situation) ?? "";
     // The detail repeats these diagnoses with node names.
     const fact = hasDiagnosis(reason, "overlay") ? reason.headline : reason.text;
-    const remedy = refinement?.remedy?.(situation) ?? adviseOnReason(reason, update);
+    const found = refinement?.remedy?.(situation) ?? adviseOnReason(reason, update);
+    const { remedy, ...advice }: Remedy = typeof found === "string" ? { remedy: found } : found;
     return {
       why: detail === "" ? fact : `${fact} (${detail})`,
       remedy:
         data !== undefined && suggestsNode(reason) ? `${remedy}; ${warnOfMove(data)}` : remedy,
+      ...advice,
     };
   });
 }
@@ -146,19 +149,20 @@ function isUnavailable(node: Node): boolean {
   return !takesTasks(node);
 }
 
-function adviseOnUnavailable({ nodes }: Reach): string | undefined {
+function adviseOnUnavailable({ nodes }: Reach): Remedy | undefined {
   const [only, ...others] = nodes.filter(isUnavailable);
   if (only === undefined || others.length > 0) return undefined;
   const name = nodeName(only);
-  const steps = [
+  const steps: readonly Remedy[] = [
     ...(only.status.state === "READY"
-      ? listFaults(only).map(({ remedy }) => remedy)
-      : [`wait for ${name} to come back, or start swarmd and Docker Engine on it`]),
+      ? listFaults(only)
+      : [{ remedy: `wait for ${name} to come back, or start swarmd and Docker Engine on it` }]),
     ...(only.spec.availability === "ACTIVE"
       ? []
-      : [`run 'swarmctl node activate ${formatShellLine([name])}' to allow tasks on it again`]),
+      : [advise({ kind: "activate", name }, (it) => `run ${it} to allow tasks on it again`)]),
   ];
-  return steps.join("; ") || "wait a few seconds";
+  const remedy = steps.map((it) => it.remedy).join("; ") || "wait a few seconds";
+  return { remedy, ...(steps[0]?.action && { action: steps[0].action }) };
 }
 
 function explainPredecessor({ task, what, isStopping }: Predecessor, update: string): Reason {

@@ -12,6 +12,7 @@ import { networkProblemOf, networkProblemsOf, pathFaultsOf } from "../overlay/in
 import { formatShellLine } from "../parse/index.ts";
 import { moveVolumesPolicy, readPolicy } from "../policies/index.ts";
 import { cacheByIdentity, listRecords, type SwarmState } from "../swarm-state.ts";
+import { advise, formatAction } from "../text/action.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { adviseOnFailedDrain } from "./explain-data.ts";
@@ -95,12 +96,14 @@ function explainEffects(node: Node, state: SwarmState): readonly Reason[] {
   const waiting = groupByAwaitedHost(pending).get(node.description?.hostname) ?? [];
   const loss = {
     why: `it had ${lost.length} ${lost.length === 1 ? "task" : "tasks"} of ${nameSome(listServices(lost))}`,
-    remedy: "run 'swarmctl service ls' to see which services lack tasks",
+    ...advise({ kind: "list-services" }, (it) => `run ${it} to see which services lack tasks`),
   };
   const awaiting = listServices(waiting);
+  const asks = awaiting.map((name) => advise({ kind: "explain", name }, (it) => it));
   const wait = {
     why: `tasks of ${nameSome(awaiting)} wait for it`,
-    remedy: `run ${nameSome(awaiting.map((name) => `'swarmctl task why ${name}'`))} now, to see whether a task is about to start without its data`,
+    ...asks[0],
+    remedy: `run ${nameSome(asks.map(({ remedy }) => remedy))} now, to see whether a task is about to start without its data`,
   };
   return [...(lost.length > 0 ? [loss] : []), ...(waiting.length > 0 ? [wait] : [])];
 }
@@ -128,9 +131,12 @@ export function findNodeProblem(
     changedAt: toMs(meta.updatedAt),
   });
   if (isPending(node)) {
-    const remedy = `check it with 'swarmctl node inspect ${id}', then accept or reject it`;
+    const advice = advise(
+      { kind: "inspect-node", name: id },
+      (it) => `check it with ${it}, then accept or reject it`,
+    );
     return report("node-pending", "warning", "is waiting to join", [
-      { why: "new nodes need approval", remedy },
+      { why: "new nodes need approval", ...advice },
     ]);
   }
   const { contact } = judgeFitness(node);
@@ -214,20 +220,24 @@ export function explainUnmoved(
 
 function listReports(node: Node): readonly Reason[] {
   const { description, status } = node;
-  const name = formatShellLine([nodeName(node)]);
+  const name = nodeName(node);
   // A fault of the network is also listed for `network doctor`.
   const repeated = networkProblemOf(description?.engine, judgeFitness(node).fault?.kind ?? "");
-  const inspect = `run 'swarmctl node inspect ${name}' for details`;
+  const inspect = advise({ kind: "inspect-node", name }, (it) => `run ${it} for details`);
+  const prune = formatAction({ kind: "prune", name });
   return [
     ...(status.message === "" || judgeFitness(node).contact !== "connected"
       ? []
-      : [{ why: status.message, remedy: inspect }]),
+      : [{ why: status.message, ...inspect }]),
     ...pressuresOf(node).map((pressure) => ({
       why: `it is low on ${pressure === "disk" ? "disk space" : pressure}`,
-      remedy:
-        pressure === "memory"
-          ? "move tasks to other nodes, or set memory limits"
-          : `run 'swarmctl node df ${name}' to see what is using the disk, and 'swarmctl node prune ${name}' to remove unused images`,
+      ...(pressure === "memory"
+        ? { remedy: "move tasks to other nodes, or set memory limits" }
+        : advise(
+            { kind: "disk-usage", name },
+            (it) =>
+              `run ${it} to see what is using the disk, and '${prune}' to remove unused images`,
+          )),
     })),
     ...networkProblemsOf(description?.engine)
       .filter(({ why }) => why !== repeated?.why)
@@ -243,5 +253,10 @@ function explainPaths(node: Node, nodes: ReadonlyMap<string, Node>): readonly Re
     .filter((peer) => node.id < peer.id || !pathFaultsOf(peer.description?.engine).has(node.id));
   if (peers.length === 0) return [];
   const why = `overlay packets are lost between it and ${nameSome(peers.map(nodeName).sort())}`;
-  return [{ why, remedy: "run 'swarmctl network doctor' to see which port or MTU to fix" }];
+  return [
+    {
+      why,
+      ...advise({ kind: "check-network" }, (it) => `run ${it} to see which port or MTU to fix`),
+    },
+  ];
 }

@@ -65,7 +65,7 @@ export async function findDiscards(
       const reason = `this change discards ${subject}`;
       const remedy = wasProtected
         ? adviseProtected(volumes, isUnmarked)
-        : `to keep them, first ${adviseProtection(spec)}`;
+        : adviseProtection(spec, "to keep them, first").remedy;
       const late = adviseLabel("future data");
       if (isStrict || named.includes(target))
         found.risks.push({ reason, remedy, risk: nameDrop(name, target) });

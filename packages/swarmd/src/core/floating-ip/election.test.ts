@@ -215,6 +215,6 @@ test("the remedy fits the cause", () => {
   expect(remedy(reporting(1, { problem: "keepalived is not installed" }))).toContain("install");
   const node = reporting(1, { role: "holder", unfit: "the node is drained" });
   expect(remedy({ ...node, spec: { ...node.spec, availability: "DRAIN" } })).toContain(
-    "--availability active",
+    "node activate n1",
   );
 });
