@@ -28,7 +28,7 @@ beforeEach(async () => {
     socket.on("error", () => {});
     // As on the control socket: what was read to look at goes back, and is then parsed in one go.
     socket.once("readable", () => {
-      socket.unshift(socket.read());
+      socket.unshift(socket.read(1));
       inject(socket);
     });
   });
@@ -57,6 +57,14 @@ test.each([
   socket.on("error", () => {}).resume();
   expect(await answerOf({ ":path": "/a.B/C" })).toBe("12");
   socket.destroy();
+});
+
+test("a client whose first byte is no HTTP/2 causes no error", async () => {
+  const socket = connect(port, "127.0.0.1");
+  socket.on("error", () => {}).resume();
+  socket.write("GET / HTTP/1.1\r\n\r\n");
+  await once(socket, "close");
+  expect(await answerOf({ ":path": "/a.B/C" })).toBe("12");
 });
 
 /** The gRPC status with which a call of a stranger's is answered. */

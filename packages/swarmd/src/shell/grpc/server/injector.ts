@@ -41,6 +41,9 @@ export function createInjector(server: Server, log: Logger, watch?: CallWatcher)
     if (connection instanceof TLSSocket && connection.alpnProtocol === false) {
       connection.alpnProtocol = "h2";
     }
+    // Node.js 26 parses buffered chunks one by one, and throws if one of them has ended the session.
+    if (connection.readableLength > 0)
+      connection.unshift(connection.read(connection.readableLength));
     injector.injectConnection(connection);
   };
 }
