@@ -4,6 +4,7 @@ import { Agent, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { duplexPair } from "node:stream";
+import { text as readText } from "node:stream/consumers";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { silentLogger } from "../../base/log.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
@@ -53,6 +54,12 @@ const routes: readonly Route[] = [
       ),
   },
   { method: "GET", path: "/endless", answer: answerEndless },
+  {
+    method: "POST",
+    path: "/echo",
+    isUpgradable: true,
+    answer: ({ upgrade }) => ({ status: 101, body: upgrade.input }),
+  },
 ];
 
 /** Says when its caller has gone. */
@@ -96,6 +103,18 @@ function typed(question: Question): Promise<HttpAnswer> {
 function messageOf({ text }: HttpAnswer): string {
   return JSON.parse(text).message;
 }
+
+test.each([
+  ["with", "{}in", "put"],
+  ["after", "{", "}input"],
+])("an upgraded connection passes on a body that ends %s the headers", async (_, first, rest) => {
+  const socket = connect(socketPath());
+  const head = "POST /echo HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp";
+  socket.write(`${head}\r\nContent-Length: 2\r\n\r\n${first}`);
+  await once(socket, "readable");
+  socket.end(rest);
+  expect(await readText(socket)).toMatch(/^HTTP\/1.1 101 .*\r\n\r\n\{\}input$/s);
+});
 
 describe("a request", () => {
   test("gets the response headers that clients expect", async () => {

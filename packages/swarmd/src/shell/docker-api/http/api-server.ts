@@ -149,7 +149,7 @@ export class ApiServer {
     response.shouldKeepAlive = false;
     response.once("finish", () => socket.end());
     try {
-      const upgrade = { input: readOn(socket, head) };
+      const upgrade = { input: readOn(request, socket, head) };
       const answer = await this.#answer({ request, response, signal: left.signal, upgrade });
       if (answer.status === 101) {
         await sendUpgraded(request, socket, answer);

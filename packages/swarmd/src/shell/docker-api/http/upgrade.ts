@@ -12,11 +12,13 @@ import type { Answer } from "./answer.ts";
  */
 const pythonGapMs: Millis = 50;
 
-/** Yields the client's input, starting with `head`. The socket stays open for output after the input ends. */
+/** Yields the request's body, `head`, and the client's further input. The socket stays open for output after that. */
 export async function* readOn(
+  request: IncomingMessage,
   socket: Socket,
   head: Buffer,
 ): AsyncGenerator<Uint8Array, void, undefined> {
+  yield* request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
   if (head.length > 0) yield head;
   yield* socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
 }

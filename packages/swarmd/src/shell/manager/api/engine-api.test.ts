@@ -29,19 +29,10 @@ async function* say(...texts: readonly string[]): AsyncGenerator<Uint8Array> {
 /** What the engine does with connections that it upgrades. */
 function onUpgrade(handle: (socket: Duplex, request: IncomingMessage, body: string) => void): void {
   world.engine.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    const length = Number(request.headers["content-length"] ?? 0);
-    let body = head.toString();
-    const begin = (): void => {
-      socket.off("data", take);
+    void read(request).then((body) => {
       socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-      handle(socket, request, body);
-    };
-    const take = (chunk: Buffer): void => {
-      body += chunk.toString();
-      if (body.length >= length) begin();
-    };
-    if (body.length >= length) begin();
-    else socket.on("data", take);
+      handle(socket, request, body + head.toString());
+    });
   });
 }
 
@@ -77,7 +68,9 @@ describe.each([0, 1] as const)(
     test("that upgraded its connection continues after its input has closed", async () => {
       world.startAgent(1);
       onUpgrade((socket, _, body) => {
-        void read(socket).then((input) => socket.end(`${body}|${input}|done`));
+        void read(socket.iterator({ destroyOnReturn: false })).then((input) =>
+          socket.end(`${body}|${input}|done`),
+        );
       });
       const headers = { ...upgrade, "content-length": "2" };
       const body = say("{", "}in", "put");
