@@ -37,7 +37,7 @@ const broken = { code: "ECONNRESET" };
 
 test("an IPv6 client gets the full response after it half-closes", async () => {
   const port = await startTask((socket) => {
-    void buffer(socket).then((heard) => socket.end(heard));
+    void buffer(socket.iterator({ destroyOnReturn: false })).then((heard) => socket.end(heard));
   });
   const said = Buffer.alloc(4 * 1024 * 1024, "all sorts of words ");
   const client = await datagram(port);
