@@ -141,6 +141,19 @@ test("healthcheck", async () => {
   rmSync(dir, { recursive: true });
 });
 
+test("the leader's start period outlasts a slow start, but not a check that never passes", async () => {
+  const start = (check: string, periodMs: number) => {
+    const interval = { seconds: 0, nanos: 5e7 };
+    const healthcheck = { test: ["CMD-SHELL", check], interval, retries: 1 };
+    const annotations = { labels: { "swarmkit.ts.start-period-ms": String(periodMs) } };
+    return host.start({ container: { command: ["sleep", "1000"], healthcheck } }, { annotations });
+  };
+  const dir = mkdtempSync(join(tmpdir(), "healthcheck-"));
+  await start(`test -e ${dir}/up || { touch ${dir}/up; false; }`, 60_000);
+  await expect(start("false", 200)).rejects.toThrow("unhealthy process");
+  rmSync(dir, { recursive: true });
+});
+
 test("ulimits", async () => {
   const ulimits = [
     { name: "nofile", soft: 100, hard: 200 },

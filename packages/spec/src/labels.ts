@@ -99,6 +99,8 @@ export const taskMarkers = {
   lost: "swarmkit.ts.lost",
   /** The ID of the node on which the slot's last running task ended without being told to. */
   failedOn: "swarmkit.ts.failed-on",
+  /** The start period for the task's health checks that have none. */
+  startPeriod: "swarmkit.ts.start-period-ms",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
 } as const;

@@ -28,7 +28,8 @@ function plan(keys: object, recorded: object, seed: object = {}, volumes: string
     if (!path.endsWith("/json")) return [];
     const all = { ...image, ReadonlyRootfs: false, ...(path.includes("web") && recorded) };
     const { ReadonlyRootfs, ...Config } = all;
-    return { Image: "id", Config, HostConfig: { ReadonlyRootfs }, State: { ExitCode: 0 } };
+    const ids = path.startsWith("/images/") ? { Id: "id" } : { Image: "id" };
+    return { ...ids, Config, HostConfig: { ReadonlyRootfs }, State: { ExitCode: 0 } };
   };
   class World extends DeployWorld {
     protected override extendHandlers(handlers: Handlers): Handlers {

@@ -90,6 +90,8 @@ export const policyChanges: Record<string, Change> = {
   "auto-rebalance": "true",
   strategy: "random",
   "zone-max": "1",
+  "health-grace": "1m",
+  "keep-digest": "true",
   pin: "site",
   "pre-deploy": "false again",
   "pre-deploy-timeout": "4s",

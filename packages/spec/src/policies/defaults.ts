@@ -4,6 +4,7 @@ import type { ClusterSpec } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
 import { protectDataPolicy } from "./data-policies.ts";
 import { definePolicy, type Labeled, type Policy, readPolicy } from "./policy.ts";
+import { healthGracePolicy, keepDigestPolicy } from "./release-policies.ts";
 import { choiceType } from "./types.ts";
 
 export type Defaults = "safe" | "docker";
@@ -54,7 +55,34 @@ export const protectDataRow: DefaultsRow<boolean> = {
   ],
 };
 
-export const defaultsTable: readonly DefaultsRow[] = [protectDataRow];
+export const keepDigestRow: DefaultsRow<boolean> = {
+  policy: keepDigestPolicy,
+  safe: true,
+  effects: [
+    {
+      safe: "A deployment keeps an image's digest until you edit the image or ask for a newer one",
+      docker: "Every deployment updates an image whose tag has moved",
+    },
+  ],
+};
+
+export const healthGraceRow: DefaultsRow<number> = {
+  policy: healthGracePolicy,
+  // With Docker's interval and retries, a check that never passes still fails before an adoption times out.
+  safe: 3 * 60_000,
+  effects: [
+    {
+      safe: "A health check without a start period gives a new task 3 minutes to pass it",
+      docker: "A health check without a start period counts failures from the start",
+    },
+  ],
+};
+
+export const defaultsTable: readonly DefaultsRow[] = [
+  protectDataRow,
+  keepDigestRow,
+  healthGraceRow,
+];
 
 /** Returns what the spec states, or else the swarm's default. */
 export function readSetting<T>(

@@ -3,7 +3,7 @@ import { accept, refuse } from "../parse/parsed.ts";
 import { parseShellWords } from "../parse/shell-words.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { type Share, shareOrZeroType } from "./share-type.ts";
-import { durationOrNever, durationType, listType } from "./types.ts";
+import { booleanType, durationOrNever, durationType, listType } from "./types.ts";
 
 const weightType: PolicyType<number | "auto"> = {
   placeholder: "percent",
@@ -111,7 +111,27 @@ export const pinPolicy: Policy<readonly string[]> = definePolicy<readonly string
   default: [],
 });
 
+export const keepDigestPolicy: Policy<boolean> = definePolicy({
+  name: "keep-digest",
+  title: "Keep Digest",
+  summary: "make 'stack deploy' keep the image's digest when its tag moves",
+  type: booleanType,
+  default: false,
+  overridesSwarm: true,
+});
+
+export const healthGracePolicy: Policy<number> = definePolicy({
+  name: "health-grace",
+  title: "Health Grace",
+  summary: "start period for health checks that have none, in the service or in its image",
+  type: durationType,
+  default: 0,
+  overridesSwarm: true,
+});
+
 export const releasePolicies: readonly Policy[] = [
+  healthGracePolicy,
+  keepDigestPolicy,
   pinPolicy,
   preDeployPolicy,
   preDeployTimeoutPolicy,

@@ -1,6 +1,7 @@
 // Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
-import type { Node } from "@swarmkit/proto/types";
+import type { Node, Service } from "@swarmkit/proto/types";
+import type { Problems } from "@swarmkit/spec/compose";
 import { accept, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../base/errors.ts";
 import { parseChoice } from "../base/parse/choice.ts";
@@ -9,6 +10,7 @@ import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
 import { tellRisks } from "../operations/risks.ts";
+import { keepAdoptedImages } from "./adopt/adopted-images.ts";
 import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
 import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./adopt/adoption.ts";
 import { checkDrift } from "./adopt/check-drift.ts";
@@ -28,7 +30,8 @@ import { type PlacedStack, placeStack } from "./home/place-stack.ts";
 import { BuiltImages } from "./load/build-images.ts";
 import { describeFiles, describePorts, warnOfInactiveServices } from "./load/describe-inputs.ts";
 import { type FileFlags, fileFlags } from "./load/file-flags.ts";
-import { findImages, type ImageLookup } from "./load/find-images.ts";
+import { findImages, type ImageFlags, type ImageLookup } from "./load/find-images.ts";
+import { findKeptImages } from "./load/kept-images.ts";
 import { loadData, loadSeccompProfiles } from "./load/load-data.ts";
 import { loadStackFiles, type StackFiles } from "./load/load-files.ts";
 import { uploadBinds } from "./load/upload-binds.ts";
@@ -37,7 +40,7 @@ import { omitForbidden } from "./plan/omit-forbidden.ts";
 import { type PlanInput, planAllData } from "./plan/plan.ts";
 import { foldStack, unfoldPresent, unfoldStack } from "./plan/pod-parts.ts";
 import { toViewersInput } from "./plan/viewers-plan.ts";
-import { byName, loadPresent, ofStack } from "./present.ts";
+import { byName, loadPresent, ofStack, type Present } from "./present.ts";
 
 export interface PlanFlags extends FileFlags {
   readonly prune: boolean;
@@ -60,7 +63,8 @@ export const planFlags: FlagRecords<PlanFlags> = {
     kind: "value",
     placeholder: "when",
     choices: ["always", "changed", "never"],
-    summary: "when to resolve image tags to digests: always (the default), changed or never",
+    summary:
+      "when to resolve image tags to digests: always, changed or never (default always; safe defaults keep digests)",
     parse: parseChoice({ always: "always", changed: "changed", never: "never" }),
   },
   noResolveImage: { kind: "switch", summary: "same as --resolve-image never" },
@@ -163,26 +167,15 @@ async function planLoadedStack(
   const user = await identifyUser(context);
   warnOfExpiry(context, user);
   const isViewer = flags.dryRun === true && user?.grant?.role === "viewer";
-  // A newer image could change the data so that the project cannot run again.
-  const own = adoption ? { ...flags, resolveImage: flags.resolveImage ?? "never" } : flags;
-  const lookup = isViewer ? { noResolveImage: true } : own;
   const [present, history] = await Promise.all([
     loadPresent(context, stack.name),
     loadStackHistory(context.client, stack.name),
   ]);
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
-  const { changes } = built;
-  const pulled = parts.services.filter(
-    (part) => part.spec.task?.container?.image && !changes.has(part.name),
-  );
-  const images = new Map([
-    ...(await findImages(context, pulled, {
-      flags: lookup,
-      present: unfoldPresent(known, pulled),
-    })),
-    ...changes,
-  ]);
+  const problems = new compose.Problems();
+  const sources = { adoption, built: built.changes, known, parts, present, stack };
+  const images = await chooseImages(context, isViewer ? noLookups : flags, sources, problems);
   const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,
@@ -204,7 +197,6 @@ async function planLoadedStack(
     isViewer ? toViewersInput(input) : input,
     isLenient,
   );
-  const problems = new compose.Problems();
   if (adoption !== undefined) checkAdoption(adoption, prepared.plan, problems);
   if (adoption !== undefined) await checkDrift(context, adoption, stack, problems);
   await checkObstacles(context, prepared, adoption, problems);
@@ -224,6 +216,35 @@ async function planLoadedStack(
   const files = adoption && (await reviewOwnFiles(context, adoption, prepared.plan));
   const risks = [prepared, placed, files].flatMap((it) => it?.risks ?? []);
   return { ...prepared, acceptedCodes, adoption, ownFiles: files, recordHome, risks };
+}
+
+const noLookups: ImageFlags = { noResolveImage: true };
+
+interface ImageSources extends Pick<LoadedStack, "adoption" | "parts" | "stack"> {
+  readonly built: PlanInput["images"];
+  readonly known: ReadonlyMap<string, Service>;
+  readonly present: Present;
+}
+
+/** A container's image is built, or else adopted, or else kept or resolved. */
+async function chooseImages(
+  context: CommandContext,
+  flags: ImageFlags,
+  { adoption, built, known, parts, present: { cluster }, stack }: ImageSources,
+  problems: Problems,
+): Promise<PlanInput["images"]> {
+  const pulled = parts.services.filter(
+    (part) => part.spec.task?.container?.image && !built.has(part.name),
+  );
+  const present = unfoldPresent(known, pulled);
+  const added = pulled.filter(({ name }) => !present.has(name));
+  const adopted = adoption && (await keepAdoptedImages(context, adoption, added, flags, problems));
+  // A newer image could change the data so that the project cannot run again.
+  const own = adoption ? { ...flags, resolveImage: flags.resolveImage ?? "never" } : flags;
+  const kept = await findKeptImages(context, stack, present, cluster);
+  const others = pulled.filter(({ name }) => !adopted?.has(name));
+  const found = await findImages(context, others, { flags: own, kept, present });
+  return new Map([...found, ...(adopted ?? []), ...built]);
 }
 
 interface LoadedStack

@@ -121,6 +121,7 @@ const samples: Readonly<Record<string, string>> = {
   ipc: "none",
   loopbackPorts: "9090:90",
   healthAction: "unroute",
+  healthGrace: "1m",
   healthRestartAfter: "5m",
   stopAfter: "20s",
   networkMode: "none",

@@ -12,7 +12,10 @@ describe("tasks are replaced after a change of", () => {
   const digest = "@sha256:".padEnd(72, "a");
   test.each([
     ["image web:1 → web:2", { container: { image: "web:2" } }],
-    ["image web:1 → web:1@aaaaaaaaaaaa", { container: { image: `web:1${digest}` } }],
+    [
+      "image web:1 → web:1@aaaaaaaaaaaa (same tag, contents may differ)",
+      { container: { image: `web:1${digest}` } },
+    ],
     ["command", { container: { args: ["serve"] } }],
     ["entrypoint", { container: { command: ["serve"] } }],
     ["environment (A, TOKEN)", { container: { env: ["TOKEN=hush", "A"] } }],

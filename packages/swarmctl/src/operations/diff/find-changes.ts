@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { shortenImageName } from "@swarmkit/spec";
+import { isSameTag, shortenImageName } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { isPod, type ServicePart, splitService } from "@swarmkit/spec/pods";
 import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
@@ -133,12 +133,23 @@ function pinnedImageOf({ task }: ServiceSpec): string {
   return formatPinnedImage(task.container?.image ?? "");
 }
 
+/** Under one tag, only the digests tell that another program will run. Empty for any other change. */
+function describeContents(before: ServiceSpec, after: ServiceSpec): string {
+  const [old = "", next = ""] = [before, after].map(({ task }) => task.container?.image);
+  const [from, to] = [old, next].map((image) => image.split("@")[1]);
+  if (from === to || !isSameTag(old, next)) return "";
+  return from && to ? " (same tag, different contents)" : " (same tag, contents may differ)";
+}
+
 function describe(key: string, before: ServiceSpec, after: ServiceSpec): string {
   const show = (read: (spec: ServiceSpec) => string): string => {
     const [old, present] = [read(before), read(after)];
     return old === present ? key : `${key} ${old || "none"} → ${present || "none"}`;
   };
-  if (key === "image") return show(imageOf(before) === imageOf(after) ? pinnedImageOf : imageOf);
+  if (key === "image") {
+    const remark = describeContents(before, after);
+    return show(remark || imageOf(before) === imageOf(after) ? pinnedImageOf : imageOf) + remark;
+  }
   if (key === "deploy.replicas") return show((spec) => String(countOf(spec)));
   if (key !== "environment") return key;
   const names = findVariables(before, after);

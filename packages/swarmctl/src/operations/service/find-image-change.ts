@@ -10,7 +10,7 @@ import type { CommandContext } from "../command/context.ts";
 import { changeContainer, changeTask } from "./change-spec.ts";
 
 /** The image-related flags. */
-interface ImageValues {
+export interface ImageValues {
   readonly image?: string;
   /** The service's stack, whose own images take part in the lookup. */
   readonly stack?: string | undefined;
@@ -22,11 +22,17 @@ interface ImageValues {
   readonly mayBeMissing?: boolean;
   /** The registry resolved another tag of this repository, so the image is not local to the nodes. */
   readonly isKnownRepository?: boolean;
+  /** The caller knows which image to run if the lookup fails, so a failure needs no warning. */
+  readonly isOptional?: boolean;
 }
 
 /** The effect of the flags on a service's image. */
 export interface ImageChange {
   readonly apply: (spec: ServiceSpec) => ServiceSpec;
+  /** The manager's answer. Undefined if there was no lookup, or if it failed. */
+  readonly resolved: string | undefined;
+  /** Whether the registry has answered that it does not have the image. */
+  readonly isMissing: boolean;
   /** A warning to print on stderr after the update, including its newline. Empty if there is none. */
   readonly warning: string;
 }
@@ -47,14 +53,16 @@ export async function findImageChange(
       ? await findLogin(context, given ?? present?.image ?? "")
       : noLogin;
   const isFromRegistry = flags.isKnownRepository === true || wasResolvedThere(given ?? "", present);
-  const mustExist = isFromRegistry && !flags.mayBeMissing;
+  const mustExist = isFromRegistry && !flags.mayBeMissing && !flags.isOptional;
   const known = { present, auth: login.auth, mustExist, stack: flags.stack ?? "" };
-  const version =
-    given === undefined || !(await needsLookup(context, given, flags))
-      ? { image: given, platforms: isKept(given, present) ? undefined : [] }
-      : await findVersion(context, given, known);
+  const isLookedUp = given !== undefined && (await needsLookup(context, given, flags));
+  const version: Version = isLookedUp
+    ? await findVersion(context, given, known)
+    : { image: given, platforms: isKept(given, present) ? undefined : [] };
   return {
-    warning: login.warning + (version.warning ?? ""),
+    resolved: isLookedUp && version.warning === undefined ? version.image : undefined,
+    isMissing: version.isMissing === true,
+    warning: login.warning + (flags.isOptional ? "" : (version.warning ?? "")),
     apply: (spec) => {
       const { container } = spec.task;
       const pullOptions =
@@ -117,6 +125,7 @@ interface Version {
   /** Undefined to keep the current platforms. */
   readonly platforms: readonly Platform[] | undefined;
   readonly warning?: string;
+  readonly isMissing?: boolean;
 }
 
 interface Known {
@@ -147,8 +156,8 @@ async function findVersion(
       ? "the service keeps its current digest"
       : "each node resolves the tag itself, so nodes may run different versions";
     const warning = `Warning: cannot resolve image ${image} (${why}): ${result}\n`;
-    if (isKnown) return { image: present.image, platforms: undefined, warning };
-    return { image, platforms: [], warning };
+    if (isKnown) return { image: present.image, platforms: undefined, warning, isMissing };
+    return { image, platforms: [], warning, isMissing };
   }
 }
 

@@ -9,7 +9,12 @@ import { imageLabel, stackLabel } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
 import { toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { findImageChange, type ImageChange } from "../../operations/service/find-image-change.ts";
+import {
+  findImageChange,
+  type ImageChange,
+  type ImageValues,
+} from "../../operations/service/find-image-change.ts";
+import { type KeptImages, keepImage } from "./kept-images.ts";
 
 /** When to resolve a tag to a digest: on every deployment, when the image in the file changes, or never. */
 export type ImageLookup = "always" | "changed" | "never";
@@ -25,25 +30,31 @@ interface Lookup {
   readonly withRegistryAuth: boolean;
   /** Repositories from which the stack's services have resolved images before. */
   readonly repositories: ReadonlySet<string>;
+  readonly kept: KeptImages;
+}
+
+interface ImageFacts {
+  readonly flags: ImageFlags;
+  readonly present: ReadonlyMap<string, Service>;
+  readonly kept: KeptImages;
 }
 
 /** Concurrent lookups, which hide the latency of a remote registry. */
-const lookupsMax = 8;
+export const lookupsMax = 8;
 
 /** Returns image changes by service name. Warns about failed lookups, and throws if a new image does not exist. */
 export async function findImages(
   context: CommandContext,
   services: readonly StackService[],
-  {
-    flags,
-    present,
-  }: { readonly flags: ImageFlags; readonly present: ReadonlyMap<string, Service> },
+  { flags, kept, present }: ImageFacts,
 ): Promise<ReadonlyMap<string, ImageChange["apply"]>> {
   const images = [...present.values()].map(({ spec }) => spec.task.container?.image ?? "");
   const lookup: Lookup = {
     when: chooseLookup(flags),
     withRegistryAuth: flags.withRegistryAuth === true,
     repositories: new Set(images.filter((image) => image.includes("@")).map(repositoryOf)),
+    // Either flag overrides the services' setting.
+    kept: flags.resolveImage === undefined && flags.noResolveImage !== true ? kept : new Map(),
   };
   const found = new Map<string, ImageChange["apply"]>();
   const waiting = [...services];
@@ -72,7 +83,7 @@ function withPlace(error: unknown, { keyPlaces }: StackService): unknown {
   return new CliError(error.kind, { ...error.parts, what }, { cause: error });
 }
 
-function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup {
+export function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup {
   if (noResolveImage !== true) return resolveImage ?? "always";
   if (resolveImage === undefined || resolveImage === "never") return "never";
   const what = `--no-resolve-image and --resolve-image ${resolveImage} cannot be used together`;
@@ -81,10 +92,11 @@ function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup
 
 async function findImage(
   context: CommandContext,
-  { spec, isAlwaysPulled, refreshAfterMs }: StackService,
+  part: StackService,
   service: Service | undefined,
-  { when, withRegistryAuth, repositories }: Lookup,
+  { when, withRegistryAuth, repositories, kept }: Lookup,
 ): Promise<ImageChange["apply"]> {
+  const { spec, isAlwaysPulled, refreshAfterMs } = part;
   const name = spec.task?.container?.image ?? "";
   const known = service?.spec;
   const isSame = known?.annotations.labels[imageLabel] === name;
@@ -93,32 +105,44 @@ async function findImage(
   const isWanted = isEveryTime || (when !== "never" && !isSame);
   const isStale =
     service !== undefined && context.nowMs - toMs(service.meta.updatedAt) >= refreshAfterMs;
-  const isLocal = spec.annotations?.labels?.[pullPolicy.label] === "never" && !isPushedImage(name);
+  const isLocal = isLocalImage(part);
   const isLookedUp = !isLocal && (isAlwaysPulled || isWanted || isStale);
   const keeps = isSame && !isLookedUp;
   // An image without a digest may have been pushed to the swarm since the last deployment.
   const mayBePushed = when === "never" && known?.task.container?.image === name;
-  const image = keeps && !mayBePushed ? {} : { image: name };
-  const change = await findImageChange(
-    context,
-    {
-      ...image,
-      stack: spec.annotations?.labels?.[stackLabel],
-      noResolveImage: !isLookedUp,
-      isLocal,
-      withRegistryAuth,
-      mayBeMissing: when === "never" || isLocal,
-      // A renamed service counts as new, and --prune may remove the old one.
-      isKnownRepository: service === undefined && repositories.has(repositoryOf(name)),
-    },
-    known?.task.container,
-  );
+  const values = {
+    ...(keeps && !mayBePushed ? {} : { image: name }),
+    stack: spec.annotations?.labels?.[stackLabel],
+    noResolveImage: !isLookedUp,
+    isLocal,
+    withRegistryAuth,
+    mayBeMissing: when === "never" || isLocal,
+    // A renamed service counts as new, and --prune may remove the old one.
+    isKnownRepository: service === undefined && repositories.has(repositoryOf(name)),
+  };
+  const find = (more: Partial<ImageValues>): Promise<ImageChange> =>
+    findImageChange(context, { ...values, ...more }, known?.task.container);
+  // The file's pull_policy overrides the service's setting too.
+  const held = isEveryTime && !isAlwaysPulled && !isLocal ? kept.get(part.name) : undefined;
+  const change = await (held === undefined ? find({}) : keepImage(part, held, known, find));
   context.tell(change.warning);
+  const isUnchanged = keeps || (held !== undefined && held === known?.task.container?.image);
+  return withOwnPlatforms((wanted) =>
+    withKnownLabel(change.apply(withKnown(wanted, known, isUnchanged)), known),
+  );
+}
+
+/** Whether the file forbids asking a registry. */
+export function isLocalImage({ spec }: StackService): boolean {
+  const name = spec.task?.container?.image ?? "";
+  return spec.annotations?.labels?.[pullPolicy.label] === "never" && !isPushedImage(name);
+}
+
+/** Platforms in the file override those of the image. */
+export function withOwnPlatforms(apply: ImageChange["apply"]): ImageChange["apply"] {
   return (wanted) => {
-    const found = withKnownLabel(change.apply(withKnown(wanted, known, keeps)), known);
-    // Platforms in the file override those of the image.
     const platforms = wanted.task.placement?.platforms ?? [];
-    return platforms.length === 0 ? found : withPlatforms(found, platforms);
+    return platforms.length === 0 ? apply(wanted) : withPlatforms(apply(wanted), platforms);
   };
 }
 

@@ -27,7 +27,14 @@ type Entry = readonly [label: string, rule: FieldRule<string>];
 const harmless: readonly string[] = [
   ...["auto-rebalance", "autoscale", "depends-on", "max-unavailable", "replace-after", "routes"],
   ...["mounts", "protect-data", "sticky", "sticky-volumes", "strategy", "zone-max"],
-  ...["pin", "pre-deploy", "pre-deploy-timeout", "restart-max-delay"],
+  ...[
+    "health-grace",
+    "keep-digest",
+    "pin",
+    "pre-deploy",
+    "pre-deploy-timeout",
+    "restart-max-delay",
+  ],
   ...["update-canary", "update-canary-weight", "update-promote-after"],
   ...[
     "cron",

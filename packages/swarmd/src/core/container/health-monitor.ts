@@ -1,6 +1,7 @@
 // Derives a task's health from its health check results, using the same rules as Docker.
-import type { Duration, HealthConfig } from "@swarmkit/proto/types";
-import { fromDuration } from "@swarmkit/spec";
+import type { Duration, HealthConfig, Task } from "@swarmkit/proto/types";
+import { fromDuration, toDuration } from "@swarmkit/spec";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import type { Millis } from "../lib/time.ts";
 
 /** Docker's defaults for the check interval, the interval during the start period, and the check timeout. */
@@ -70,6 +71,33 @@ export class HealthMonitor {
     const periodMs = toMillis(this.#config.startPeriod, 0);
     return this.#health === "starting" && now < this.#startedAt + periodMs;
   }
+}
+
+/** An image's HEALTHCHECK. A duration that it does not state is 0. */
+export interface ImageHealthCheck {
+  readonly test: readonly string[];
+  readonly intervalMs: Millis;
+  readonly startPeriodMs: Millis;
+  readonly startIntervalMs: Millis;
+}
+
+/** Applies the start period that the leader has given the task, unless its spec or its image states one. */
+export function withStartPeriod(task: Task, image?: ImageHealthCheck): Task {
+  const { container } = task.spec;
+  const own: HealthConfig = container?.healthcheck ?? { test: [], retries: 0 };
+  const graceMs = Number(readLabel(task.annotations.labels, taskMarkers.startPeriod));
+  const hasCheck = (own.test[0] ?? image?.test[0] ?? "NONE") !== "NONE";
+  const isStated = toMillis(own.startPeriod, image?.startPeriodMs ?? 0) > 0;
+  if (container === undefined || !hasCheck || isStated || !(graceMs > 0)) return task;
+  // A start period has its own interval, which must not delay a check that is meant to run more often.
+  const intervalMs = toMillis(own.interval, image?.intervalMs || intervalMsDefault);
+  const startIntervalMs = image?.startIntervalMs || Math.min(intervalMs, startIntervalMsDefault);
+  const healthcheck = {
+    ...own,
+    startPeriod: toDuration(graceMs),
+    startInterval: toDuration(toMillis(own.startInterval, startIntervalMs)),
+  };
+  return { ...task, spec: { ...task.spec, container: { ...container, healthcheck } } };
 }
 
 /** Clients select the default by omitting a duration or sending 0. */

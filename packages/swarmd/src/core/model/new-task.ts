@@ -1,5 +1,7 @@
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
+import { healthGraceRow, readSetting } from "@swarmkit/spec/defaults";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyAnnotations, emptyList, emptyMeta } from "./empty.ts";
 
@@ -7,7 +9,7 @@ import { emptyAnnotations, emptyList, emptyMeta } from "./empty.ts";
 export interface NewTaskOptions {
   readonly id: string;
   readonly service: Service;
-  /** Supplies the default log driver. Without a cluster object there is no default. */
+  /** Supplies the default log driver and start period. Without a cluster object there are none. */
   readonly cluster: Cluster | undefined;
   /** Numbered from 1 for replicated services and from 0 for replicated jobs. Always 0 in global modes. */
   readonly slot: number;
@@ -20,6 +22,9 @@ export interface NewTaskOptions {
 export function newTask(options: NewTaskOptions): Task {
   const { id, service, cluster, slot, nodeId, now } = options;
   const isOfJob = isJob(service.spec);
+  // Only the node knows whether the image has a health check.
+  const graceMs = readSetting(healthGraceRow, service.spec, cluster?.spec);
+  const labels = { [taskMarkers.startPeriod]: String(graceMs) };
   return {
     id,
     meta: emptyMeta,
@@ -27,7 +32,7 @@ export function newTask(options: NewTaskOptions): Task {
     serviceId: service.id,
     slot,
     nodeId,
-    annotations: emptyAnnotations,
+    annotations: graceMs > 0 ? { ...emptyAnnotations, labels } : emptyAnnotations,
     serviceAnnotations: service.spec.annotations,
     status: {
       timestamp: toTimestamp(now),

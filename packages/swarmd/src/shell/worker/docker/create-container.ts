@@ -5,6 +5,7 @@ import type { Mount, Task } from "@swarmkit/proto/types";
 import type { MemberRole } from "@swarmkit/spec/pods";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions, MountSettings } from "dockerode";
+import { withStartPeriod } from "../../../core/container/health-monitor.ts";
 import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { memoryDirectory } from "../executor/memory-files.ts";
@@ -63,14 +64,15 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   if (spec === undefined) throw new Error(`task ${task.id} has no container spec`);
   const policy = readTaskPolicy(pullPolicy, spec);
   const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
+  const image = await orAborted(ensuring, signal);
   const named = nameVolumes(
     leaveMovedVolumesEmpty(creation.wholeTask),
     creation.member,
-    await orAborted(ensuring, signal),
+    image.volumes,
     links.paths,
   );
   await createMountpoints(engine, spec.mounts);
-  const config = toContainerConfig(named, files, rules);
+  const config = toContainerConfig(withStartPeriod(named, image.healthCheck), files, rules);
   const joined = await joinDebugTarget(task, engine, allowed, signal);
   const rotation = await orAborted(creation.logs.rotation(task, config), signal);
   const own = config.HostConfig ?? {};

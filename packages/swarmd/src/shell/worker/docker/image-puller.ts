@@ -6,15 +6,18 @@ import {
 } from "@swarmkit/spec/images";
 import type { PullPolicy } from "@swarmkit/spec/policies";
 import { wireTexts } from "@swarmkit/spec/text";
-import type { ImageInfo } from "dockerode";
+import type { ContainerCreateOptions, ImageInfo } from "dockerode";
+import type { ImageHealthCheck } from "../../../core/container/health-monitor.ts";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";
 import { pullPushedImage } from "./pull-pushed-image.ts";
 
-interface FoundImage extends ImageUse {
+export interface FoundImage extends ImageUse {
+  /** The volume paths that the image declares. */
   readonly volumes: readonly string[];
+  readonly healthCheck: ImageHealthCheck;
 }
 
 /** Pulls the images of tasks. Concurrent requests for the same image share one pull. */
@@ -34,13 +37,13 @@ export class ImagePuller {
    * SwarmKit pulls before every container creation, which delays each task by seconds when the registry is unreachable.
    * An updated tag is still picked up if the reference includes the digest.
    *
-   * Returns the volume paths that the image declares. Throws a `rejected` error if the pull fails.
+   * Throws a `rejected` error if the pull fails.
    */
   async ensure(
     reference: string,
     authentication: string,
     policy: PullPolicy = "missing",
-  ): Promise<readonly string[]> {
+  ): Promise<FoundImage> {
     // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
     const key = JSON.stringify([reference, authentication, policy]);
     const find = (): Promise<FoundImage> => this.#ensure(reference, authentication, policy);
@@ -50,7 +53,7 @@ export class ImagePuller {
         this.#ensuring.delete(key),
       );
     this.#ensuring.set(key, ensuring);
-    return (await ensuring).volumes;
+    return await ensuring;
   }
 
   async #ensure(
@@ -74,7 +77,8 @@ export class ImagePuller {
     if (there === undefined) await this.#pull(reference, authentication, isRefreshed);
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
     const volumes = Object.keys(image?.Config.Volumes ?? {});
-    return { id: image?.Id ?? "", names: listImageNames(image ?? {}), reference, before, volumes };
+    const [names, healthCheck] = [listImageNames(image ?? {}), toHealthCheck(image?.Config)];
+    return { id: image?.Id ?? "", names, reference, before, volumes, healthCheck };
   }
 
   async #pull(reference: string, authentication: string, isRefreshed: boolean): Promise<void> {
@@ -92,6 +96,17 @@ export class ImagePuller {
       ),
     );
   }
+}
+
+function toHealthCheck(config: object | undefined): ImageHealthCheck {
+  const check = (config as ContainerCreateOptions | undefined)?.Healthcheck;
+  const toMillis = (nanoseconds = 0): number => nanoseconds / 1e6;
+  return {
+    test: check?.Test ?? [],
+    intervalMs: toMillis(check?.Interval),
+    startPeriodMs: toMillis(check?.StartPeriod),
+    startIntervalMs: toMillis(check?.StartInterval),
+  };
 }
 
 export function toImageNames(images: readonly ImageInfo[]): ImageNames {

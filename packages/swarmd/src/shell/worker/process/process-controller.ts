@@ -3,6 +3,7 @@ import type { Readable } from "node:stream";
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
 import { stopGraceMs } from "@swarmkit/spec/pods";
+import { withStartPeriod } from "../../../core/container/health-monitor.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -249,7 +250,7 @@ export class ProcessController implements Controller {
 
   /** Returns undefined if the task has no health check or has not started. */
   #findHealthWatch(): HealthWatch | undefined {
-    const { healthcheck } = this.#task.spec.container ?? {};
+    const { healthcheck } = withStartPeriod(this.#task).spec.container ?? {};
     const startedAt = this.#directory.findStart();
     if (healthcheck === undefined || !isHealthCheck(healthcheck) || startedAt === undefined) {
       return undefined;

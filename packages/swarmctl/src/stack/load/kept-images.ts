@@ -1,0 +1,95 @@
+// Keeps a tag's meaning within a stack from one deployment to the next, as Compose does by pulling only missing images.
+
+import { listRecords } from "@swarmkit/proto/records";
+import type { ClusterSpec, DeepPartial, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isSameTag } from "@swarmkit/spec";
+import type { Stack, StackService } from "@swarmkit/spec/compose";
+import { keepDigestRow, readSetting } from "@swarmkit/spec/defaults";
+import { isPushedImage } from "@swarmkit/spec/images";
+import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
+import { listParts } from "@swarmkit/spec/pods";
+import { parseJson } from "@swarmkit/spec/records";
+import { imageLabel } from "@swarmkit/spec/stack";
+import { ignoring } from "../../client/rpc-error.ts";
+import { formatPinnedImage } from "../../format/images.ts";
+import { toPrintable } from "../../format/printable.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import type { ImageChange, ImageValues } from "../../operations/service/find-image-change.ts";
+
+/** By the name of a service or of a pod's part, the image to run in place of the tag in the file. */
+export type KeptImages = ReadonlyMap<string, string>;
+
+/** `present` is unfolded. */
+export async function findKeptImages(
+  context: CommandContext,
+  stack: Stack,
+  present: ReadonlyMap<string, Service>,
+  cluster: ClusterSpec | undefined,
+): Promise<KeptImages> {
+  const parts = stack.services
+    .filter(({ spec }) => {
+      const labels = (spec.annotations?.labels ?? {}) as Record<string, string>;
+      return readSetting(keepDigestRow, { annotations: { labels } }, cluster);
+    })
+    .flatMap(listParts)
+    .map(({ service }) => service);
+  const hasNew = parts.some(({ name }) => !present.has(name));
+  const removed = hasNew ? await loadRemovedImages(context, stack.name) : new Map<string, string>();
+  const running = [...present.values()].map(({ spec }) => imageOf(spec));
+  return new Map(
+    parts.flatMap(({ name, spec }) => {
+      const [written, own] = [imageOf(spec), present.get(name)?.spec];
+      // Adding or removing a digest is an edit.
+      if (`${written}${own?.annotations.labels[imageLabel]}`.includes("@")) return [];
+      // Another user of a tag, such as a new worker or migration, needs the version that the stack has.
+      const others = [...running, ...removed.values()].filter((it) => it.includes("@"));
+      const candidates = [imageOf(own), removed.get(name) ?? "", ...others];
+      const image = candidates.find((it) => isSameTag(it, written));
+      return image === undefined ? [] : [[name, image] as const];
+    }),
+  );
+}
+
+/** Data outlives `stack rm`, and its records name the version that has written it. */
+async function loadRemovedImages({ client }: CommandContext, stack: string): Promise<KeptImages> {
+  const records = await listRecords(client, unmountedRecords, { fields: { stack } }).catch(
+    ignoring("UNIMPLEMENTED"),
+  );
+  return new Map(
+    records?.flatMap(({ record: { removed, service } }) => {
+      const saved = parseJson(removed ?? "") as DeepPartial<Service> | undefined;
+      return saved?.spec ? [[service, imageOf(saved.spec)] as const] : [];
+    }),
+  );
+}
+
+/** Looks the tag up only to tell the user what the service is missing, because "up to date" would mislead. */
+export async function keepImage(
+  { key, spec }: StackService,
+  image: string,
+  known: ServiceSpec | undefined,
+  find: (values: Partial<ImageValues>) => Promise<ImageChange>,
+): Promise<ImageChange> {
+  const newest = await find({ isOptional: true });
+  const { resolved = "" } = newest;
+  // A push to the swarm is a request for that version, like a local build under Compose.
+  if (resolved === image || isPushedImage(resolved)) return newest;
+  const values = { image, isLocal: true, isOptional: true };
+  const isPinned = image.includes("@");
+  // The platforms of another service's image need a lookup.
+  const kept = await find({ ...values, noResolveImage: !isPinned || image === imageOf(known) });
+  const [, digest] = resolved.split("@");
+  if (digest === undefined || image.endsWith(digest)) return kept;
+  const isGone = isPinned && (await find(values)).isMissing;
+  const state = isPinned
+    ? `keeps ${formatPinnedImage(image)}, although the tag has moved`
+    : `keeps the ${image} that each node has, without a digest`;
+  const risk = isGone ? "; the registry has deleted it, so only nodes that have it can run it" : "";
+  const remedy = `to update to the registry's ${imageOf(spec)}, deploy with --resolve-image always, which updates every service, or set pull_policy: always`;
+  const text = toPrintable(`services.${key} ${state}${risk}; ${remedy}`);
+  return { ...kept, warning: `${kept.warning}${isGone ? "Warning" : "Note"}: ${text}\n` };
+}
+
+function imageOf(spec: DeepPartial<ServiceSpec> | undefined): string {
+  return spec?.task?.container?.image ?? "";
+}
