@@ -40,12 +40,12 @@ const urlOf = (name: string): string =>
   `http://127.0.0.1:${(recorder.address() as AddressInfo).port}/${name}/${token}`;
 const parse = (name: string) => bodies[name]?.map((body) => JSON.parse(body)) ?? [];
 
-/** One line for each message, without the samples. */
+/** One line for each problem of a message, without the samples. */
 function listMessages(): readonly string[] {
   const describeOne = ({ kind, name, state }: Record<string, string>): string =>
     `${state} ${kind} ${name}`;
   return parse("json")
-    .map(({ problems }) => problems.map(describeOne).join())
+    .flatMap(({ problems }) => problems.map(describeOne))
     .filter((line) => !line.includes("test"));
 }
 
@@ -60,10 +60,11 @@ function listAlerts(): readonly string[] {
 }
 
 const expected: string[] = [];
-async function expectNext(line: string): Promise<void> {
-  expected.push(line);
-  await expect.poll(listMessages, polling).toEqual(expected);
-  await expect.poll(listAlerts, polling).toEqual(expected);
+/** Alertmanager forwards the alerts of one message in any order. */
+async function expectNext(...lines: readonly string[]): Promise<void> {
+  expected.push(...lines);
+  for (const list of [listMessages, listAlerts])
+    await expect.poll(() => list().toSorted(), polling).toEqual(expected.toSorted());
 }
 
 function add(name: string, url: string, flags: string): ReturnType<LocalSwarm["ctl"]> {
@@ -161,7 +162,8 @@ step("a lost node with 50 tasks is one message", async () => {
     "service create --name many --replicas 50 --constraint node.role==worker --image many:1",
   );
   await worker.stop("SIGKILL");
-  await expectNext("open node worker-1");
+  await expectNext("open node worker-1", "open service many");
+  expect(parse("json").at(-1).text).toContain("many is down");
   expect(parse("json").at(-1).text).toContain("it had 50 tasks of many");
 });
 
@@ -184,7 +186,7 @@ step("the next leader repeats nothing, and closes each problem once", async () =
   await ctl("service update web --container-label-rm swarmkit.fake.duration-ms --detach");
   await expectNext("closed service web");
   worker.start();
-  await expectNext("closed node worker-1");
+  await expectNext("closed node worker-1", "closed service many");
 });
 
 step("the URL is in no output and no log", async () => {

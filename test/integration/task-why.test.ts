@@ -28,7 +28,7 @@ describe.runIf(isPossible)("task why", () => {
     expect(update.status).toBe(8);
     expect(await ctl("task", "exec", "web.1", "echo", "alive")).toBe("alive\n");
     expect(await ctl("task", "why", "web.1")).toMatch(
-      /^Task web\.1 is running on .*\nWhy +: the last update of web was rolled back .* of the new version failed/,
+      /^Task web\.1 is running on .*\nWhy +: the last update of web was rolled back .* the new version failed/,
     );
   });
 

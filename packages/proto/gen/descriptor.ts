@@ -2460,7 +2460,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 findings Finding repeated
 5 object_id string
 6 task_id string
-7 changed_at int64`,
+7 changed_at int64
+8 codes string repeated`,
   TakeOverRepositoryRequest: `swarmkit.extension.v1.TakeOverRepositoryRequest`,
   TakeOverRepositoryResponse: `swarmkit.extension.v1.TakeOverRepositoryResponse
 1 ticket uint64`,

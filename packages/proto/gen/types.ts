@@ -5042,10 +5042,12 @@ export interface SwarmProblem extends Message {
   readonly findings: readonly Finding[];
   /** The node if the kind is "node", and otherwise the service. May be empty. */
   readonly objectId: string;
-  /** The task that is explained. May be empty. */
+  /** The task that has failed, or else the one that is explained. May be empty. */
   readonly taskId: string;
   /** The last change of the task, update or node in Unix milliseconds, or 0. */
   readonly changedAt: number;
+  /** Every code that applies, starting with that of the findings. Empty if the leader is of release 0.5.0. */
+  readonly codes: readonly string[];
 }
 
 /** Empty. */

@@ -1,45 +1,14 @@
-// The problems of updates and of the runs of cron jobs.
+// The problems of the runs of cron jobs.
 import type { Service } from "@swarmkit/proto/types";
-import { isUpdatePaused, isUpdateUnderWay } from "../index.ts";
-import { cronRecords, findHoldReason, isCronJob, runRecords } from "../releases/index.ts";
+import { cronRecords, isCronJob, runRecords } from "../releases/index.ts";
 import { findRecord, listRecords } from "../swarm-state.ts";
-import { toMs } from "../text/time.ts";
-import { explainUpdate, hasUpdateFailed } from "./explain-update.ts";
+import { detectService } from "./detect-service.ts";
 import { type Verdicts, warning } from "./problem.ts";
-import { detectTasks, readSlots } from "./service-problem.ts";
+import { readSlots } from "./service-problem.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
 /** A shorter run may overlap the next one of a frequent schedule without being stuck. */
 const hungRunMsMin = 10 * 60_000;
-
-/** A failed release remains a problem until another one has succeeded. */
-export function detectRelease(
-  service: Service,
-  { nowMs, state }: SwarmFacts,
-): Verdicts<"update-failed" | "update-paused"> {
-  if (isCronJob(service.spec)) return [];
-  const id = `release/${service.id}`;
-  const isPaused = isUpdatePaused(service);
-  const hasFailed = hasUpdateFailed(service, state);
-  // A running hook releases its update by itself.
-  if (!hasFailed && (!isPaused || findHoldReason(service) === "hook"))
-    return isPaused || isUpdateUnderWay(service) ? [{ undecided: id }] : [];
-  const { name } = service.spec.annotations;
-  const tasks = state.find("task", { by: "service", serviceId: service.id });
-  return [
-    {
-      code: hasFailed ? "update-failed" : "update-paused",
-      id,
-      kind: "release",
-      name,
-      severity: hasFailed ? "error" : "warning",
-      title: `The update of ${name} ${isPaused ? "is paused" : "was rolled back"}`,
-      reasons: explainUpdate(service, tasks, nowMs),
-      changedAt: toMs(service.meta.updatedAt),
-      isQuiet: !hasFailed,
-    },
-  ];
-}
 
 /** A failed run remains a problem until another one has succeeded. */
 export function detectRuns(
@@ -56,9 +25,9 @@ export function detectRuns(
   const run = ended === undefined || ended.result === "succeeded" ? runs[0] : ended;
   if (run === undefined || run.result === "succeeded") return [];
   const job = state.get("service", run.serviceId);
-  const [verdict] = job ? detectTasks(job, facts, [...readSlots(job, facts)]) : [];
+  const [verdict] = job ? detectService(job, facts, [...readSlots(job, facts)]) : [];
   const found = verdict && "code" in verdict ? verdict : undefined;
-  const failure = { code: "cron-failed", id, kind: "cron", name } as const;
+  const failure = { code: "cron-failed", id, kind: "cron", name, codes: ["cron-failed"] } as const;
   if (run === ended) {
     const remedy = `run 'swarmctl job logs ${name}' to see its output`;
     const reasons = found?.reasons ?? [{ why: run.error || run.result, remedy }];

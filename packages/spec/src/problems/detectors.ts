@@ -6,7 +6,8 @@ import { detectInterruptions } from "./detect-deployments.ts";
 import { detectFloatingIp } from "./detect-floating-ip.ts";
 import { detectExpiringKeys } from "./detect-keys.ts";
 import { detectFailingReceivers } from "./detect-receivers.ts";
-import { detectRelease, detectRuns } from "./detect-releases.ts";
+import { detectRuns } from "./detect-releases.ts";
+import { detectService } from "./detect-service.ts";
 import {
   detectBackups,
   detectCertificates,
@@ -23,9 +24,15 @@ import {
 } from "./detect-swarm.ts";
 import { detectUnfenced } from "./explain-fencing.ts";
 import { detectLostManager, detectNode, detectOutage } from "./node-problem.ts";
-import { type Problem, toProblem, type Undecided, type Verdicts } from "./problem.ts";
+import {
+  type Problem,
+  toProblem,
+  type Undecided,
+  type Unlisted,
+  type Verdicts,
+} from "./problem.ts";
 import { detectEndangeredData } from "./refused-stop.ts";
-import { detectLostData, detectTasks, readSlots } from "./service-problem.ts";
+import { detectLostData, readSlots } from "./service-problem.ts";
 import type { SlotState } from "./slot-state.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
@@ -71,13 +78,13 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "node-group-error": "A node group cannot reach its size.",
     "node-group-warning": "A node group has machines that it will not delete.",
   }),
-  row("service", detectTasks, {
+  row("service", detectService, {
+    "service-down":
+      "No task of a service is serving. Look for it in `codes`, because `code` names the cause if there is one.",
     "task-failing": "A task has failed, keeps crashing, or cannot be placed or started.",
     "service-not-running": "A service has no tasks, or a global service has no eligible node.",
     "port-conflict": "A published port is not served on every node.",
     "autoscale-blocked": "An autoscaled service is at its limit or lacks metrics.",
-  }),
-  row("service", detectRelease, {
     "update-failed": "A failure has paused or rolled back the latest update.",
     "update-paused": "An update is waiting to be promoted or resumed.",
   }),
@@ -165,6 +172,7 @@ export function listSubjects({ nodes, state }: SwarmFacts): readonly string[] {
 
 export type Examined = readonly (
   | Undecided
+  | Unlisted<Problem>
   | { readonly problem: Problem; readonly isQuiet: boolean }
 )[];
 
@@ -185,11 +193,12 @@ export function* examine(subject: string, facts: SwarmFacts): Generator<void, Ex
     if (detector.scope === "service") return service ? detector.detect(service, facts, slots) : [];
     return subject === `swarm/${index}` ? detector.detect(facts) : [];
   });
-  return verdicts.map((found) =>
-    "undecided" in found
-      ? found
-      : { problem: toProblem(found, (node ?? service)?.id), isQuiet: found.isQuiet === true },
-  );
+  const objectId = (node ?? service)?.id;
+  return verdicts.map((found) => {
+    if ("undecided" in found) return found;
+    if ("unlisted" in found) return { unlisted: toProblem(found.unlisted, objectId) };
+    return { problem: toProblem(found, objectId), isQuiet: found.isQuiet === true };
+  });
 }
 
 /** Runs every detector without pausing. */

@@ -3,7 +3,7 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { isGatewayTask } from "../gateway/index.ts";
-import { restartCondition, restartDelay } from "../index.ts";
+import { isWanted, restartCondition, restartDelay } from "../index.ts";
 import { explainOtherDirectory } from "../local-data/directories.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { backOffOf } from "../releases/index.ts";
@@ -190,8 +190,9 @@ export function findFailures(
   const [first] = failed;
   const last = failed.at(-1);
   if (first === undefined || last === undefined) return undefined;
-  // This task then replaces one that has not failed, as in a move.
-  const hasTaskBetween = places.some(
+  // This task then replaces one that has not failed, as in a move. After a start-first update, a slot can have two loops.
+  const others = places.filter((other) => !isWanted(other) && !failed.includes(other));
+  const hasTaskBetween = others.some(
     ({ meta }) =>
       toMs(meta.createdAt) > toMs(last.meta.createdAt) &&
       toMs(meta.createdAt) < toMs(task.meta.createdAt),

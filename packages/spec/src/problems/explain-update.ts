@@ -1,53 +1,119 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isUpdatePaused } from "../index.ts";
+import { listStackRevisions } from "../deployments/records.ts";
+import { isTaskDirty, isUpdatePaused } from "../index.ts";
+import { hasStarted } from "../local-data/index.ts";
+import { listDataMounts } from "../local-data/local-volumes.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
-import { findHoldReason, findHookObstacle, revisionRecords } from "../releases/index.ts";
+import {
+  findHoldReason,
+  findHookObstacle,
+  revisionRecords,
+  type StackRecord,
+} from "../releases/index.ts";
 import { stackOf } from "../stack/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
+import { type Action, advise, type Remedy } from "../text/action.ts";
+import { nameSome } from "../text/names.ts";
 import { formatPast, toMs } from "../text/time.ts";
-import { adviseAfter, describeEnd } from "./explain-failure.ts";
+import { adviseAfter, describeEnd, hasExitedEarly } from "./explain-failure.ts";
 import type { Reason } from "./reason.ts";
+import { phaseOf } from "./task-phase.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;
 
-/** `tasks` must include all of the service's tasks, because the update may have failed in any slot. */
+/**
+ * Returns at most one reason. `tasks` must include all of the service's tasks, because the update may have failed in any
+ * slot. `history` is that of the service's stack, if the caller has it.
+ */
 export function explainUpdate(
   service: Service,
   tasks: readonly Task[],
   nowMs: number,
+  history?: readonly StackRecord[],
 ): readonly Reason[] {
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
-  if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const hold = findHoldReason(service);
+  const hold = findHoldReason(service);
+  if (hold !== undefined && hold !== "canary-failed") {
     const why = hold === "promotion" ? "update paused until the canaries are promoted" : message;
-    return [{ why: why || "update paused", remedy: adviseOnPause(service) }];
+    return [{ why, remedy: adviseOnPause(service) }];
   }
-  if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
+  if (state !== "PAUSED" && !state?.startsWith("ROLLBACK")) return [];
+  const failed = findFailedInUpdate(service, tasks);
+  const end = failed && `failed${describeEnd(failed)}`;
+  if (state === "PAUSED") {
+    const why = end ? `the new version ${end}` : message || "update paused";
+    return [{ why, ...adviseOnFailure(service, tasks, history) }];
+  }
+  const next = failed
+    ? { remedy: adviseAfter(failed) }
+    : advise({ kind: "list-tasks", name }, (run) => `run ${run} to see the tasks of both versions`);
+  if (state === "ROLLBACK_PAUSED")
+    return [{ why: end ? `the restored version ${end}` : message || "rollback paused", ...next }];
   const rollback =
     state === "ROLLBACK_STARTED"
       ? "is being rolled back"
       : `was rolled back ${formatPast(completedAt, nowMs)}`.trimEnd();
   const what = `the last update of ${name} ${rollback}`;
-  const failed = findFailedInUpdate(service, tasks);
-  if (failed !== undefined) {
-    const why = `${what}: task ${failed.id} of the new version failed${describeEnd(failed)}`;
-    return [{ why, remedy: adviseAfter(failed) }];
-  }
-  const why = state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what;
-  return [{ why, remedy: `run 'swarmctl service ps ${name}' to see the tasks of both versions` }];
+  if (end) return [{ why: `${what}: the new version ${end}`, ...next }];
+  return [{ why: state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what, ...next }];
+}
+
+export function isPausedByFailure(service: Service): boolean {
+  return isUpdatePaused(service) && (findHoldReason(service)?.endsWith("-failed") ?? true);
 }
 
 /** Whether a failure, and not a user, has paused or rolled back the latest update. */
 export function hasUpdateFailed(service: Service, state: SwarmState): boolean {
-  if (isUpdatePaused(service)) return findHoldReason(service)?.endsWith("-failed") ?? true;
+  if (isUpdatePaused(service)) return isPausedByFailure(service);
   if (!service.updateStatus?.state.startsWith("ROLLBACK")) return false;
   const revisions = [...listRecords(state, revisionRecords, `${service.id}/`).values()];
   const [latest] = revisions.sort((left, right) => right.number - left.number);
   return latest?.nextCause === "automatic rollback";
+}
+
+export function readStackHistory(service: Service, state: SwarmState): readonly StackRecord[] {
+  const stack = stackOf(service);
+  return stack === undefined ? [] : listStackRevisions(state, stack);
+}
+
+/** A new version that has started may have migrated its data, so only the user can tell whether a rollback is safe. */
+function adviseOnFailure(
+  service: Service,
+  tasks: readonly Task[],
+  history: readonly StackRecord[] | undefined,
+): Remedy {
+  const rollback = chooseRollback(service, history);
+  const data = listDataMounts(service.spec, true).map(({ source }) => source);
+  const newest = tasks.filter((task) => hasCurrentSpec(service, task));
+  if (data.length === 0 || (newest.length > 0 && !newest.some(mayHaveRun))) return advise(rollback);
+  // Without the action, no UI offers the rollback as one click.
+  const { remedy } = advise(
+    rollback,
+    (run) =>
+      `decide whether the previous version can still read ${nameSome(data)}, which the new one may have changed: if so, run ${run}; if not, deploy a fix`,
+  );
+  return { remedy };
+}
+
+function mayHaveRun(task: Task): boolean {
+  return hasStarted(task) || Boolean(task.status.container?.containerId);
+}
+
+function chooseRollback(service: Service, history: readonly StackRecord[] | undefined): Action {
+  const name = stackOf(service);
+  const own = { kind: "rollback", name: service.spec.annotations.name } as const;
+  if (name === undefined || history === undefined) return own;
+  const latest = history.at(-1);
+  const good = history.findLast(({ outcome }) => outcome === "deployed");
+  // If the last deployment has succeeded, the failed update was of this service alone.
+  if (good === undefined || good === latest) return own;
+  // Without a revision, the command would repeat a rollback that has failed.
+  const isRepeated = latest?.cause.startsWith("rollback") === true;
+  return { kind: "rollback-stack", name, ...(isRepeated && { revision: good.number }) };
 }
 
 export function adviseOnPause(service: Service): string {
@@ -82,15 +148,17 @@ export function adviseOnPause(service: Service): string {
   return `${next}, or run ${run("service rollback")}${whole}`;
 }
 
-function findFailedInUpdate(
-  { spec, updateStatus }: Service,
-  tasks: readonly Task[],
-): Task | undefined {
+/** Returns the latest failure of the version that has paused the update, or has been rolled back. */
+export function findFailedInUpdate(service: Service, tasks: readonly Task[]): Task | undefined {
+  if (findHoldReason(service) === "hook-failed") return undefined;
   const endedMs = ({ status }: Task): number => toMs(status.timestamp);
-  const restored = JSON.stringify(spec.task);
   return tasks
-    .filter(({ status }) => status.state === "FAILED" || status.state === "REJECTED")
-    .filter((task) => endedMs(task) >= toMs(updateStatus?.startedAt) - failureLeadMsMax)
-    .filter((task) => JSON.stringify(task.spec) !== restored)
+    .filter((task) => phaseOf(task) === "failed" || hasExitedEarly(task))
+    .filter((task) => endedMs(task) >= toMs(service.updateStatus?.startedAt) - failureLeadMsMax)
+    .filter((task) => hasCurrentSpec(service, task) === isUpdatePaused(service))
     .sort((left, right) => endedMs(right) - endedMs(left))[0];
+}
+
+export function hasCurrentSpec(service: Service, task: Task): boolean {
+  return !isTaskDirty(service, task, undefined);
 }

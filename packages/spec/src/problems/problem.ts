@@ -6,6 +6,8 @@ import type { Reason } from "./reason.ts";
 /** What a detector reports. */
 export interface Detection<Code extends string = string> {
   readonly code: Code;
+  /** Every code that applies, starting with `code`, because one incident is one problem. */
+  readonly codes?: readonly Code[];
   /** Identifies the problem while it lasts. Notifications store it, so it must never change. Defaults to `CODE/NAME`. */
   readonly id?: string;
   /** What `name` names, such as "service", "node" or "swarm". */
@@ -33,7 +35,16 @@ export interface Undecided {
   readonly undecided: string;
 }
 
-export type Verdicts<Code extends string> = readonly (Detection<Code> | Undecided)[];
+/** Not listed yet, because it usually ends within seconds. A receiver's delay is running already. */
+export interface Unlisted<Found> {
+  readonly unlisted: Found;
+}
+
+export type Verdicts<Code extends string> = readonly (
+  | Detection<Code>
+  | Undecided
+  | Unlisted<Detection<Code>>
+)[];
 
 export const listedProblemsMax = 1000;
 const reasonsMax = 10;
@@ -50,7 +61,8 @@ export function warning<Code extends string>(
 }
 
 export function toProblem({ isQuiet, ...found }: Detection, objectId = ""): Problem {
-  return { id: `${found.code}/${found.name}`, objectId, taskId: "", changedAt: 0, ...found };
+  const { code, name } = found;
+  return { id: `${code}/${name}`, codes: [code], objectId, taskId: "", changedAt: 0, ...found };
 }
 
 /** Sorts the problems, errors first, and bounds the size of the list. */
@@ -93,6 +105,7 @@ export function readProblem({ findings, ...rest }: SwarmProblem): Problem {
     severity: severity === "error" ? "error" : "warning",
     name: subject,
     ...rest,
+    codes: rest.codes.length > 0 ? rest.codes : [code],
     reasons,
   };
 }

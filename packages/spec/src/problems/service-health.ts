@@ -1,6 +1,7 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isUpdatePaused, isUpdateUnderWay } from "../index.ts";
 import { isCronJob } from "../releases/index.ts";
+import { isPausedByFailure } from "./explain-update.ts";
 import type { SlotCounts } from "./slot-state.ts";
 
 /** Worst first. `stopped` means that no task is desired, and `scheduled` marks a cron job. */
@@ -46,15 +47,28 @@ export function toCounts(
   };
 }
 
-export function findHealth(
-  service: Service,
-  counts: ServiceCounts,
-  { outdated = 0, ready = 0, unstable = 0 }: SlotCounts,
-): Health {
+/** Whether the service should be serving, and no task does. Tasks that are meant to exit have not left it down. */
+export function isDown(
+  { spec }: Service,
+  { completed, desired, failing }: ServiceCounts,
+  { serving = 0 }: SlotCounts,
+): boolean {
+  return (
+    !isJob(spec) &&
+    !isCronJob(spec) &&
+    serving === 0 &&
+    (desired > completed || (failing > 0 && spec.replicated?.replicas !== 0))
+  );
+}
+
+export function findHealth(service: Service, counts: ServiceCounts, slots: SlotCounts): Health {
   const { spec } = service;
+  const { serving = 0, unstable = 0 } = slots;
   const { completed, desired, failing, running, starting } = counts;
   if (isCronJob(spec)) return "scheduled";
-  if (failing + unstable > 0) return ready + unstable + outdated > 0 ? "degraded" : "failing";
+  if (isDown(service, counts, slots))
+    return failing > 0 || isPausedByFailure(service) ? "failing" : "starting";
+  if (failing + unstable > 0) return serving > 0 ? "degraded" : "failing";
   if (isUpdatePaused(service)) return "paused";
   if (isUpdateUnderWay(service)) return "updating";
   if (isJob(spec) && running > 0) return "healthy";

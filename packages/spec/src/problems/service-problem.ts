@@ -1,4 +1,4 @@
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import {
   type AutoscaleRecord,
   autoscaleOf,
@@ -8,9 +8,8 @@ import {
 import { statusRecords } from "../backups/index.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { isGateway } from "../gateway/index.ts";
-import { isGlobal, isJob } from "../index.ts";
+import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
 import { dataLeftOn, moveRecords, slotKey } from "../local-data/index.ts";
-import { isCronJob } from "../releases/index.ts";
 import { findRecord } from "../swarm-state.ts";
 import { newestFirst, toMs } from "../text/time.ts";
 import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
@@ -18,11 +17,16 @@ import { hasEngineError } from "./explain-engine.ts";
 import { findFailures } from "./explain-failure.ts";
 import { explainNowhere } from "./explain-nowhere.ts";
 import { explainState } from "./explain-task.ts";
-import { hasUpdateFailed } from "./explain-update.ts";
 import type { Detection, Verdicts } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import { findHealth, type Health, type ServiceCounts, toCounts } from "./service-health.ts";
-import { compareTrouble, type SlotField, type SlotState, toSlotState } from "./slot-state.ts";
+import {
+  compareTrouble,
+  type SlotCounts,
+  type SlotField,
+  type SlotState,
+  toSlotState,
+} from "./slot-state.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 import { findPortProblems } from "./taken-ports.ts";
 import { isActive, nameTask } from "./task-phase.ts";
@@ -32,12 +36,18 @@ const engineReportMsMax = 60_000;
 /** The leader has created the tasks of a changed service long before this. */
 const taskCreationMsMax = 60_000;
 
-type TaskCode = "task-failing" | "service-not-running" | "port-conflict" | "autoscale-blocked";
-type Cause = Omit<Detection<TaskCode>, "kind" | "name">;
+export type TaskCode =
+  "task-failing" | "service-not-running" | "port-conflict" | "autoscale-blocked";
+export type Cause<Code extends string = TaskCode> = Omit<Detection<Code>, "kind" | "name">;
 
-interface Condition {
+export interface Assessment {
   readonly health: Health;
   readonly counts: ServiceCounts;
+  readonly sums: SlotCounts;
+  /** The slot that best explains a failing or degraded service. */
+  readonly worst: SlotState | undefined;
+  /** Whether the problem of a node explains the missing tasks. */
+  readonly isOfLostNode: boolean;
 }
 
 export function* readSlots(service: Service, facts: SwarmFacts): Generator<SlotState> {
@@ -50,41 +60,27 @@ export function* readSlots(service: Service, facts: SwarmFacts): Generator<SlotS
   }
 }
 
-/** Explains the worst slot, or else the whole service. */
-export function detectTasks(
+export function assessService(
   service: Service,
   facts: SwarmFacts,
   slots: readonly SlotState[],
-): Verdicts<TaskCode> {
-  const { spec, updateStatus } = service;
-  if (isCronJob(spec)) return [];
-  const id = `service/${service.id}`;
+): Assessment {
   const sums: Partial<Record<SlotField, number>> = {};
   for (const { counts } of slots)
     for (const field of Object.keys(counts) as SlotField[])
       sums[field] = (sums[field] ?? 0) + (counts[field] ?? 0);
-  const counts = toCounts(spec, sums);
+  const counts = toCounts(service.spec, sums);
   const health = findHealth(service, counts, sums);
   const troubled = slots
     .filter((slot) => slot.rank >= 0 && !slot.counts.ready)
     .sort(compareTrouble);
   const own = troubled.find((slot) => !isStranded(slot, facts));
   const worst = health === "failing" || health === "degraded" ? (own ?? troubled[0]) : undefined;
-  const cause = worst
-    ? explainSlot(service, worst, counts, facts)
-    : explainService(service, { counts, health }, facts);
-  // The failing tasks of a failed release need no second notification.
-  const isOfRelease =
-    updateStatus?.state !== "ROLLBACK_COMPLETED" && hasUpdateFailed(service, facts.state);
-  // A service has not recovered until its tasks run.
-  if (cause === undefined)
-    return isOfRelease || health === "starting" || counts.starting > 0 ? [{ undecided: id }] : [];
   const isOfLostNode = worst
     ? own === undefined
     : (counts.desired === 0 || counts.running === 0) &&
       slots.some((slot) => isStranded(slot, facts));
-  const { name } = spec.annotations;
-  return [{ ...cause, id, kind: "service", name, isQuiet: isOfRelease || isOfLostNode }];
+  return { counts, health, isOfLostNode, sums, worst };
 }
 
 /** A task that runs without its data looks healthy in every other way. */
@@ -137,7 +133,8 @@ function isStranded({ siblings }: SlotState, { nodesById, nowMs }: SwarmFacts): 
   return hasEngineError(last) && nowMs - toMs(last.status.timestamp) < engineReportMsMax;
 }
 
-function explainSlot(
+/** The title is a clause, which follows the effect. */
+export function explainSlot(
   service: Service,
   slot: SlotState,
   counts: ServiceCounts,
@@ -148,8 +145,9 @@ function explainSlot(
   const { siblings, task } = slot;
   const node = nodesById.get(task.nodeId);
   const move = findRecord(state, moveRecords, slotKey(name, task.slot));
-  const { reasons, summary, taskId } = explainState(task, {
-    service,
+  const { reasons, summary } = explainState(task, {
+    // The caller explains the update.
+    service: { ...service, updateStatus: undefined },
     nodes: findRelevantNodes(slot, facts),
     tasks: siblings,
     siblings,
@@ -161,17 +159,23 @@ function explainSlot(
   return {
     code: "task-failing",
     severity: counts.failing > 0 ? "error" : "warning",
-    title: `Task ${nameTask(task, node)} ${summarizeCrashes(slot, node, nowMs) ?? summary}`,
+    title: `task ${nameTask(task, node)} ${summarizeCrashes(slot, node, nowMs) ?? summary}`,
     reasons,
-    taskId,
+    taskId: findFailedTask(slot, nowMs).id,
     changedAt: toMs(task.status.timestamp),
   };
 }
 
+/** Between two crashes, the cause is in the log of the previous task. */
+function findFailedTask({ siblings, task }: SlotState, nowMs: number): Task {
+  const hasOwnError = !isActive(task) || task.status.err !== "";
+  return hasOwnError ? task : (findFailures(task, siblings, nowMs)?.last ?? task);
+}
+
 /** Finds a problem of the whole service, which no single task explains. */
-function explainService(
+export function explainService(
   service: Service,
-  condition: Condition,
+  condition: Assessment,
   facts: SwarmFacts,
 ): Cause | undefined {
   const { id, meta, spec } = service;
@@ -207,10 +211,13 @@ function explainService(
 
 /** Tasks that were stopped with their node or engine have not failed, but the restart policy may forbid replacements. */
 function explainVacancy(
-  { meta, spec }: Service,
-  { counts, health }: Condition,
+  service: Service,
+  { counts, health }: Assessment,
   nowMs: number,
 ): readonly Reason[] {
+  const { meta, spec } = service;
+  // A paused update explains why a new service has no tasks yet.
+  if (isUpdatePaused(service)) return [];
   const isVacant =
     health === "starting" && counts.running + counts.starting + counts.completed === 0;
   if (!isVacant || isJob(spec) || nowMs - toMs(meta.updatedAt) < taskCreationMsMax) return [];
@@ -231,9 +238,7 @@ function summarizeCrashes(
   if (counts.unstable) return "has failed repeatedly";
   const crashes = findFailures(task, siblings, nowMs)?.count ?? 0;
   if (crashes > 1) return "keeps failing";
-  return crashes === 1 && task.status.state !== "RUNNING"
-    ? "is restarting after a failure"
-    : undefined;
+  return crashes === 1 && !counts.serving ? "is restarting after a failure" : undefined;
 }
 
 /** Only the explanation of a failed placement needs every node. */

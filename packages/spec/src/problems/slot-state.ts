@@ -14,15 +14,19 @@ import {
 } from "../index.ts";
 import { dataLeftOn } from "../local-data/index.ts";
 import { writerObstacles } from "../records/one-offs.ts";
+import { backOffOf } from "../releases/index.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { toMs } from "../text/time.ts";
 import { hasEngineError } from "./explain-engine.ts";
 import { findFailures, hasExitedEarly, scheduleDelayMsMin } from "./explain-failure.ts";
+import { describeRefusedStop } from "./refused-stop.ts";
 import { latestTask } from "./slot-task.ts";
 import { isActive, phaseOf } from "./task-phase.ts";
 
 /** After repeated crashes, a task counts as failing until it has run this long. */
 const settledMs = 60_000;
+/** A task has left a crash loop once it has run this much longer than its predecessor. */
+const loopMarginMs = 10_000;
 /** A starting task whose status has not changed for this long counts as failing. */
 const stuckMs = 10 * 60_000;
 
@@ -31,7 +35,8 @@ const troubles = ["failing", "unstable", "dead"] as const;
 
 type Condition = (typeof troubles)[number] | "starting" | "completed" | "ready" | "idle";
 
-export type SlotField = Condition | "running" | "outdated" | "desired";
+export type SlotField =
+  Condition | "running" | "outdated" | "desired" | "serving" | "servingOutdated";
 export type SlotCounts = Partial<Readonly<Record<SlotField, number>>>;
 
 export interface SlotState {
@@ -60,15 +65,45 @@ export function toSlotState(siblings: readonly Task[], facts: Facts): SlotState 
   const running = siblings.filter(
     ({ nodeId, status }) => isAvailable(status) && judgeFitness(nodes.get(nodeId)).isCounted,
   );
+  const serving = running.filter((one) => isServing(one, current, facts));
+  const outdated = running.filter((one) => isTaskDirty(service, one, nodes.get(one.nodeId)));
   const counts = {
     [condition]: 1,
     running: running.length,
-    outdated: running.filter((one) => isTaskDirty(service, one, nodes.get(one.nodeId))).length,
+    outdated: outdated.length,
+    serving: Number(serving.length > 0),
+    servingOutdated: Number(serving.some((one) => outdated.includes(one))),
     desired: Number(siblings.some(isWanted)),
   };
   const lacksData = condition === "ready" && dataLeftOn(task) !== undefined;
   const rank = lacksData ? troubles.length : (troubles as readonly string[]).indexOf(condition);
   return { counts, rank, task, siblings };
+}
+
+/** A task that is being stopped gets no new connections, and the seconds between two crashes are no recovery. */
+function isServing(task: Task, siblings: readonly Task[], { nodes, nowMs }: Facts): boolean {
+  if (!isWanted(task)) return describeRefusedStop(task) !== undefined;
+  if (hasEngineError(task) && !judgeFitness(nodes.get(task.nodeId)).isDisabled) return false;
+  return !isInLoop(task, siblings, nowMs);
+}
+
+function isInLoop(task: Task, siblings: readonly Task[], nowMs: number): boolean {
+  const runMs = measureLoop(task, siblings, nowMs);
+  return runMs !== undefined && nowMs - toMs(task.status.timestamp) < runMs + loopMarginMs;
+}
+
+/** Returns about how long the task's predecessor ran, if it crashed soon enough to suggest a crash loop. */
+export function measureLoop(
+  task: Task,
+  siblings: readonly Task[],
+  nowMs: number,
+): number | undefined {
+  const failures = findFailures(task, siblings, nowMs);
+  if (failures === undefined) return undefined;
+  const { count, last } = failures;
+  const startedAt = toMs(last.meta.createdAt) + (backOffOf(last)?.delayMs ?? restartDelay(last));
+  const runMs = Math.max(0, toMs(last.status.timestamp) - startedAt);
+  return runMs < (count > 1 ? settledMs : loopMarginMs) ? runMs : undefined;
 }
 
 function findCondition(
@@ -86,7 +121,7 @@ function findCondition(
   if (isDisabled ? !isCounted || !isAvailable(task.status) : hasEngineError(task)) return "failing";
   const crashes = findFailures(task, tasks, nowMs)?.count ?? 0;
   if (task.status.state === "RUNNING") {
-    if (!isUp(node) || isUnrouted(task)) return "failing";
+    if (!isUp(node) || isUnrouted(task) || isInLoop(task, tasks, nowMs)) return "failing";
     if (crashes < 2) return "ready";
     return nowMs - toMs(task.status.timestamp) < settledMs ? "failing" : "unstable";
   }

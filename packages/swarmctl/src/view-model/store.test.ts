@@ -104,15 +104,41 @@ test.each<[string, Tasks, DeepPartial<Service>, string, string | undefined]>([
     "Task web.1 is running without its data",
   ],
   ["a surplus slot is dead", [one, two, crashed(3, 9)], {}, "healthy", undefined],
-  ["a task has no node", [one, unplaced], {}, "degraded", "Task web.2 is waiting for a node"],
-  ["no task runs", [crashed(1, 9)], {}, "failing", "Task web.1 has terminated: FAILED"],
+  [
+    "a task has no node",
+    [one, unplaced],
+    {},
+    "degraded",
+    "1 of 2 replicas of web is serving: task web.2 is waiting for a node",
+  ],
+  [
+    "no task runs",
+    [crashed(1, 9)],
+    {},
+    "failing",
+    "web is down: task web.1 has terminated: FAILED",
+  ],
   ["an update runs", [one], { updateStatus: { state: "UPDATING" } }, "updating", undefined],
   [
     "an update is paused",
     [one],
     { updateStatus: { state: "PAUSED" } },
     "paused",
-    "The update of web is paused",
+    "1 of 2 replicas of web is serving: its update failed",
+  ],
+  [
+    "an update has left no task",
+    [],
+    { updateStatus: { state: "PAUSED" } },
+    "failing",
+    "web is down: its update failed",
+  ],
+  [
+    "an update has no task yet",
+    [],
+    { updateStatus: { state: "UPDATING" }, meta: { updatedAt: secondsAgo(1) } },
+    "starting",
+    undefined,
   ],
   ["it is scaled to 0", [], { spec: { replicated: { replicas: 0 } } }, "stopped", undefined],
   [
@@ -137,7 +163,11 @@ test("a crash loop stays a problem while its task runs, and clears with time alo
   const why = "it has failed at least 2 times in 20 seconds, most recently with exit code 3";
   const remedy = "run 'swarmctl task logs crashed10' to see the logs";
   expect(store.snapshot().problems?.set).toMatchObject([
-    { severity: "error", title: "Task web.1 keeps failing", reasons: [{ why, remedy }] },
+    {
+      severity: "error",
+      title: "1 of 2 replicas of web is serving: task web.1 keeps failing",
+      reasons: [{ why, remedy }],
+    },
   ]);
   expect(store.flush(testNowMs + 60_000)?.problems?.set).toMatchObject([{ severity: "warning" }]);
   expect(store.flush(testNowMs + 600_000)?.problems?.removed).toEqual([web.id]);

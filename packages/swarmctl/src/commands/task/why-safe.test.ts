@@ -113,7 +113,7 @@ test("after a rollback, a slot means its running task, and why reports the failu
     expect(summary).toMatch(/^is running on a/);
     expect(reasons).toEqual([
       {
-        why: "the last update of web was rolled back 40 seconds ago: task newer of the new version failed with exit code 3",
+        why: "the last update of web was rolled back 40 seconds ago: the new version failed with exit code 3",
         remedy: "run 'swarmctl task logs newer' to see the logs",
       },
     ]);

@@ -95,7 +95,7 @@ test("a node that flaps for a day causes few messages", () => {
   expect(world.summary()).toEqual(["+n0", "-n0", "+n0", "-n0", "+n0"]);
 });
 
-test("a lost node covers the services that wait for it, until it is removed", () => {
+test("a lost node is announced together with the services that it takes down", () => {
   const world = new NotifierWorld(1, "json");
   const createdAt = world.harness.now;
   const ids = Array.from({ length: 50 }, (_, index) => `s${index}`);
@@ -123,16 +123,14 @@ test("a lost node covers the services that wait for it, until it is removed", ()
   }
   world.setNode(0, "DOWN");
   world.run(5 * minuteMs);
-  expect(world.summary()).toEqual(["+n0"]);
-  expect(world.messages()[0]?.notices[0]?.openedAt).toBeLessThanOrEqual(createdAt + minuteMs);
+  expect(world.summary().map((line) => line.split(" ").length)).toEqual([50, 1]);
+  const [node, ...services] = world.messages().flatMap(({ notices }) => notices);
+  expect(node?.name).toBe("n0");
+  expect(node?.openedAt).toBeLessThanOrEqual(createdAt + minuteMs);
+  for (const { name, title } of services) expect(title).toContain(`${name} is down`);
   world.harness.remove("node", "n0");
   world.run(5 * minuteMs);
-  expect(
-    world
-      .summary()
-      .slice(1)
-      .map((line) => line.split(" ").length),
-  ).toEqual([50, 1]);
+  expect(world.summary().slice(2)).toEqual(["-n0"]);
 });
 
 describe("a service with one task", () => {
@@ -166,13 +164,13 @@ describe("a service with one task", () => {
     expect(last()?.resolution).toBe("recovered");
   });
 
-  test("leaves a stopped engine to its node, which reports it later", () => {
+  test("is down with a stopped engine, which its node reports later", () => {
     const { harness, report } = start();
     report(engineError, 50_000);
     const engine = { labels: { [reportedLabels.engineDown]: "true" } };
     const { description } = aNode({ description: { hostname: "n0", engine } });
     harness.patch("node", "n0", { description });
-    expect(report(engineError)).toEqual(["+n0"]);
+    expect(report(engineError)).toEqual(["+db", "+n0"]);
   });
 
   test.each([

@@ -42,8 +42,11 @@ function follow({ harness }: ReleaseWorld): (spanMs?: number) => readonly string
 }
 
 test.each([
-  ["PAUSE", /^release\/service-1: The update of web is paused: .*fail/],
-  ["ROLLBACK", /^release\/service-1: The update of web was rolled back: .*new version failed/],
+  ["PAUSE", /^release\/service-1: 1 of 2 replicas .*: its update failed: the new version failed/],
+  [
+    "ROLLBACK",
+    /^release\/service-1: The previous version of web is still serving: .*new version failed/,
+  ],
 ] as const)(
   "a failed update with %s is one problem until a release succeeds",
   (failureAction, problem) => {
@@ -70,7 +73,7 @@ test("a failed hook is a problem, and a running hook or waiting canaries are not
   world.create(2, { "pre-deploy": "migrate", "update-canary": "1" });
   expect(scan()).toEqual([]);
   world.report(world.runTask().id, "FAILED");
-  expect(scan()).toEqual([expect.stringMatching(/^release\/.*pre-deploy hook failed/)]);
+  expect(scan()).toEqual([expect.stringMatching(/^down\/.*pre-deploy hook failed/)]);
   for (const image of ["web:2", "web:3"]) {
     world.setImage(image);
     world.report(world.runTask().id, "COMPLETE");
@@ -173,7 +176,7 @@ test("a task that no node can take is a problem", () => {
   const scan = follow(world);
   world.create(1, {}, { task: { placement: { constraints: ["node.labels.gpu==yes"] } } });
   expect(scan()).toEqual([
-    expect.stringMatching(/^service\/service-1: Task web.1 is waiting for a node/),
+    expect.stringMatching(/^down\/service-1: web is down: task web.1 is waiting for a node/),
   ]);
   world.label("node-1", { gpu: "yes" });
   expect(scan()).toEqual([]);

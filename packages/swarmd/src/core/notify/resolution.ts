@@ -36,6 +36,7 @@ export function findResolution(
     case "node-group-error":
     case "node-group-warning":
       return findRecord(view, groupRecords, id)?.state === "active" ? "recovered" : "removed";
+    case "down":
     case "service":
     case "release":
     case "cron":

@@ -75,11 +75,11 @@ export class ProblemScan {
     this.#round = undefined;
     // The IDs become the names of records, which ignore case.
     return new Map(
-      this.#listFound().map((found): [string, Verdict] =>
-        "problem" in found
-          ? [found.problem.id.toLowerCase(), found.isQuiet ? "undecided" : found.problem]
-          : [found.undecided.toLowerCase(), "undecided"],
-      ),
+      this.#listFound().map((found): [string, Verdict] => {
+        if ("undecided" in found) return [found.undecided.toLowerCase(), "undecided"];
+        if ("unlisted" in found) return [found.unlisted.id.toLowerCase(), found.unlisted];
+        return [found.problem.id.toLowerCase(), found.isQuiet ? "undecided" : found.problem];
+      }),
     );
   }
 

@@ -143,7 +143,8 @@ export class Metrics implements Meter {
     // The zeros tell a healthy swarm from one without a leader.
     for (const code of detectors.flatMap(({ codes }) => Object.keys(codes)))
       for (const severity of ["error", "warning"]) this.#problems.set({ code, severity }, 0);
-    for (const { code, severity } of problems) this.#problems.inc({ code, severity });
+    for (const { codes, severity } of problems)
+      for (const code of codes) this.#problems.inc({ code, severity });
   }
 
   #addNode(): void {

@@ -1,0 +1,153 @@
+// What a failed release is called, and whether its one action ends it.
+import { expect, test } from "vitest";
+import { listStackRevisions } from "../../../packages/spec/src/deployments/index.ts";
+import { formatAction } from "../../../packages/spec/src/text/action.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import {
+  openProblemRecords,
+  receiverRecords,
+} from "../../../packages/swarmd/src/core/notify/records.ts";
+import { listRecords, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { OutageWorld } from "./outage-world.ts";
+
+const minuteMs = 60_000;
+
+async function start({ replicas = 1, update = "{}", volumes = "[]" } = {}) {
+  const world = new OutageWorld(1, 1);
+  const run = async (line, tag) => {
+    const web = `{image: "app:${tag}", volumes: ${volumes}, deploy: {replicas: ${replicas}, update_config: ${update}}}`;
+    const files = { "compose.yaml": `services: {web: ${web}}\nvolumes: {files: {}}` };
+    const result = await world.run({ line, files, answer: true });
+    world.advance(2 * minuteMs);
+    return result;
+  };
+  const deploy = (tag) => run("stack deploy -c compose.yaml shop", tag);
+  expect(await deploy("good-1")).toMatchObject({ exitCode: 0 });
+  const list = () => world.listProblems().filter(({ name }) => name === "shop_web");
+  const told = () =>
+    world.notices
+      .filter(({ name }) => name === "shop_web")
+      .map(({ resolution = "open", title }) => `${resolution}: ${title}`);
+  const act = async () => {
+    const line = formatAction(list()[0].reasons[0].action).replace("swarmctl ", "");
+    expect(await run(line)).toMatchObject({ exitCode: 0 });
+    expect(list()).toEqual([]);
+    return line;
+  };
+  return { act, deploy, list, run, told, world };
+}
+
+test("an outage after a harmless failed release is announced, and so is its end", async () => {
+  const { act, deploy, list, told, world } = await start({ update: "{order: start-first}" });
+  await deploy("unhealthy-0");
+  const harmless = "The previous version of shop_web is still serving: its update failed";
+  expect(list()).toMatchObject([{ code: "update-failed", kind: "release", title: harmless }]);
+  world.listServing("shop_web")[0].kill();
+  world.advance(2 * minuteMs);
+  const title = "shop_web is down: its update failed";
+  const codes = ["update-failed", "service-down", "task-failing"];
+  expect(list()).toMatchObject([{ code: codes[0], codes, title, reasons: [{}] }]);
+  expect(world.view.get("task", list()[0].taskId).status.err).toBe("unhealthy container");
+  expect(await act()).toBe("stack rollback shop");
+  expect(told()).toEqual([
+    `open: ${harmless}`,
+    `open: ${title}`,
+    ...[harmless, title].map(() => expect.stringMatching(/^recovered: /)),
+  ]);
+});
+
+test.each([
+  [1, "{}", "exit-1", "shop_web is down: its update failed"],
+  [3, "{}", "unhealthy-0", "2 of 3 replicas of shop_web are serving: its update failed"],
+])("%i replicas with %s and %s are one problem", async (replicas, update, tag, title) => {
+  const { act, deploy, list, told } = await start({ replicas, update });
+  await deploy(tag);
+  expect(list()).toMatchObject([{ code: "update-failed", title, reasons: [{}] }]);
+  expect(await act()).toBe("stack rollback shop");
+  expect(told()).toEqual([`open: ${title}`, `recovered: ${title}`]);
+});
+
+test("the action follows the stack's history", async () => {
+  const { act, deploy, run, world } = await start();
+  await run("service update -d shop_web --image app:exit-1");
+  expect(await act()).toBe("service rollback shop_web");
+  await deploy("exit-3");
+  await deploy("exit-1");
+  expect(await act()).toBe("stack rollback shop");
+  await deploy("missing-0");
+  const failed = listStackRevisions(world.view, "shop").at(-1);
+  await deploy("good-2");
+  await run(`stack rollback shop --to ${failed.number}`);
+  expect(await act()).toMatch(/^stack rollback shop --to \d$/);
+  expect(world.listServing("shop_web")).toMatchObject([{ isSound: true }]);
+});
+
+test("a service with data needs a decision, unless the new version has never started", async () => {
+  const { act, deploy, list } = await start({ volumes: '["files:/data"]' });
+  await deploy("missing-0");
+  expect(await act()).toBe("stack rollback shop");
+  await deploy("exit-1");
+  const [{ reasons }] = list();
+  const remedy = expect.stringMatching(/^decide .* shop_files, .*'swarmctl stack rollback shop'/);
+  expect(reasons).toEqual([{ why: "the new version failed with exit code 1", remedy }]);
+});
+
+test("two crash loops in one slot are one steady outage", async () => {
+  const { deploy, list, world } = await start({ update: "{order: start-first}" });
+  await deploy("unhealthy-0");
+  world.listServing("shop_web")[0].kill();
+  world.advance(minuteMs);
+  const seen = new Set();
+  world.onSecond = () => seen.add(`${list().map(({ codes, title }) => [codes, title])}`);
+  world.advance(minuteMs);
+  expect(seen.size).toBe(1);
+});
+
+test("a crash loop that ends by itself is announced once", async () => {
+  const { list, told, world } = await start();
+  for (let second = 0; second < 120; second += 1) {
+    world.listServing("shop_web")[0]?.kill();
+    world.advance(1000);
+  }
+  expect(list()).toMatchObject([{ code: "task-failing", codes: ["task-failing", "service-down"] }]);
+  world.advance(15 * minuteMs);
+  const title = "shop_web is down: task shop_web.1 keeps failing";
+  expect(told()).toEqual([`open: ${title}`, `recovered: ${title}`]);
+});
+
+test("a short start is no problem, and a long one is an outage", async () => {
+  const { list, told, world } = await start();
+  await world.run({ line: "service update -d shop_web --image app:slow-90" });
+  world.advance(20_000);
+  expect(list()).toEqual([]);
+  world.advance(25_000);
+  expect(list()).toMatchObject([{ code: "service-down" }]);
+  expect(told()).toEqual([expect.stringMatching(/^open: shop_web is down: task .* STARTING/)]);
+});
+
+test("a service stays down while the tasks of its fix start", async () => {
+  const { deploy, list, world } = await start();
+  await deploy("exit-1");
+  await world.run({ line: "service update -d shop_web --image app:slow-20" });
+  world.advance(10_000);
+  expect(list()).toMatchObject([{ code: "service-down" }]);
+});
+
+test("the problems that release 0.5.0 has left open close only when the service is back", async () => {
+  const { act, deploy, list, world } = await start();
+  await deploy("exit-1");
+  const [{ id: receiverId }] = listRecords(world.view, receiverRecords).values();
+  for (const kind of ["service", "release"]) {
+    const notices = [{ ...world.notices[0], id: kind, kind }];
+    const key = `${receiverId}/${kind}/${list()[0].objectId}`;
+    world.swarm.write((tx) =>
+      succeed(putRecord(tx, openProblemRecords, key, { notices, quietMs: minuteMs })),
+    );
+  }
+  world.changeLeader();
+  world.advance(5 * minuteMs);
+  const closed = () => world.notices.filter(({ resolution }) => resolution === "recovered");
+  expect(closed()).toEqual([]);
+  await act();
+  expect(closed()).toHaveLength(3);
+});

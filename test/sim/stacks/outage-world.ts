@@ -1,0 +1,157 @@
+// A swarm with a receiver, whose containers behave as the tag of their image says. It knows which containers really
+// serve, whatever the leader believes.
+import type { Task } from "../../../packages/proto/gen/types.ts";
+import { getCodec } from "../../../packages/proto/src/index.ts";
+import {
+  findProblems,
+  type Problem,
+  toSwarmFacts,
+} from "../../../packages/spec/src/problems/index.ts";
+import { LeaderJobs } from "../../../packages/swarmd/src/core/leader/leader-jobs.ts";
+import type { Delivery, DeliveryResult } from "../../../packages/swarmd/src/core/notify/courier.ts";
+import { Notifier } from "../../../packages/swarmd/src/core/notify/notifier.ts";
+import { addReceiver } from "../../../packages/swarmd/src/core/notify/receivers.ts";
+import type { Notice } from "../../../packages/swarmd/src/core/notify/records.ts";
+import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
+import { DeployWorld } from "./deploy-world.ts";
+
+export const delayMs = 30_000;
+
+/** A tag has the form `KIND-NUMBER`. The number of `exit` and `sick` is the seconds for which the container works. */
+function behaviorOf({ spec }: Task): readonly [kind: string, seconds: number] {
+  const [, kind = "good", seconds] = /:([a-z]+)-(\d+)/.exec(spec.container?.image ?? "") ?? [];
+  return [kind, Number(seconds)];
+}
+
+export class OutageWorld extends DeployWorld {
+  /** What the receiver has got, in order. */
+  readonly notices: Notice[] = [];
+  /** By task ID. */
+  readonly #startedAt = new Map<string, number>();
+  readonly #sick = new Set<string>();
+  readonly #notifier: LeaderJobs<Delivery, DeliveryResult> = new LeaderJobs(
+    {
+      view: () => this.view,
+      batch: (run) => {
+        this.swarm.batch(run);
+        return true;
+      },
+    },
+    () => new Notifier({ ids: this.swarm.controlContext().ids, wallNow: () => this.swarm.now }),
+  );
+  onSecond: () => void = () => undefined;
+
+  constructor(seed: number, nodeCount: number) {
+    super(
+      seed,
+      Array.from({ length: nodeCount }, (_, index) => ({ id: `node-${index + 1}` })),
+    );
+    const { swarm } = this;
+    for (const agent of swarm.agents.values()) this.#equip(agent);
+    this.onCommit = (commit) => this.#deliver(this.#notifier.handle(commit, swarm.now));
+    this.onStep = () => {
+      this.#runContainers();
+      if ((this.#notifier.nextDeadline() ?? Infinity) <= swarm.now)
+        this.#deliver(this.#notifier.tick(swarm.now));
+      swarm.settle();
+      this.onSecond();
+    };
+    this.#notifier.start(swarm.now);
+    const request = getCodec("AddReceiverRequest").create({ name: "a", format: "json", url: "u" });
+    swarm.write((tx) => addReceiver(request, tx, swarm.controlContext()));
+    swarm.settle();
+  }
+
+  changeLeader(): void {
+    this.swarm.settle();
+    this.#notifier.stop();
+    this.swarm.changeLeader();
+    this.#deliver(this.#notifier.start(this.swarm.now));
+  }
+
+  /** A host without power loses its containers. */
+  setPower(nodeId: string, isOn: boolean): void {
+    const agent = this.swarm.agents.get(nodeId);
+    if (agent === undefined) throw new Error(`there is no node ${nodeId}`);
+    agent.isCutOff = !isOn;
+    if (!isOn) agent.loseAll();
+  }
+
+  /** The containers of the service that would answer a request. */
+  listServing(name: string): readonly { isSound: boolean; kill: () => void }[] {
+    return [...this.swarm.agents.values()].flatMap((agent) =>
+      [...agent.tasks.values()]
+        .filter(({ state, task }) => state === "RUNNING" && task.serviceAnnotations.name === name)
+        .filter(({ task }) => !agent.isCutOff && !this.#sick.has(task.id))
+        .map(({ task }) => ({
+          isSound: ["good", "slow"].includes(behaviorOf(task)[0]),
+          kill: () => agent.exit(task.id, "FAILED"),
+        })),
+    );
+  }
+
+  listOpen(): readonly Notice[] {
+    const latest = new Map(this.notices.map((notice) => [notice.id, notice]));
+    return [...latest.values()].filter(({ closedAt }) => closedAt === 0);
+  }
+
+  listProblems(): readonly Problem[] {
+    const { view: state } = this;
+    const nodes = state.find("node", { by: "all" });
+    return findProblems(toSwarmFacts({ state, nodes, nowMs: this.swarm.now }));
+  }
+
+  #deliver(deliveries: readonly Delivery[]): void {
+    for (const delivery of deliveries) {
+      this.notices.push(...delivery.notices);
+      this.#deliver(this.#notifier.finished(delivery, { error: "" }, this.swarm.now));
+    }
+  }
+
+  #equip(agent: FakeAgent): void {
+    agent.isJobBroken = (task) => behaviorOf(task)[0] !== "good";
+    agent.enter = (task, state) => {
+      const [kind] = behaviorOf(task);
+      if (kind === "missing" && state === "READY") return "No such image: app";
+      return kind === "unhealthy" && state === "RUNNING" ? "unhealthy container" : undefined;
+    };
+    // The health check of a slow container passes only after its number of seconds.
+    const stepAll = agent.stepAll.bind(agent);
+    agent.stepAll = (prng) => {
+      const starting = [...agent.tasks.values()].filter(({ state }) => state === "STARTING");
+      const slow = starting.filter(({ task }) => this.#isWithin(task, "slow"));
+      agent.conduct.ailing = new Set(slow.map(({ task }) => task.serviceAnnotations.name));
+      stepAll(prng);
+    };
+    const reports = agent.reports.bind(agent);
+    agent.reports = (now) =>
+      reports(now).map(({ status, taskId }) => {
+        const isSick = this.#sick.has(taskId) && status?.state === "RUNNING";
+        return { taskId, status: isSick ? { ...status, message: "unhealthy" } : status };
+      });
+  }
+
+  #isWithin(task: Task, wanted: string): boolean {
+    const [kind, seconds] = behaviorOf(task);
+    const { now } = this.swarm;
+    if (kind !== wanted) return false;
+    const startedAt = this.#startedAt.get(task.id) ?? now;
+    this.#startedAt.set(task.id, startedAt);
+    return now - startedAt < seconds * 1000;
+  }
+
+  #runContainers(): void {
+    for (const agent of this.swarm.agents.values())
+      for (const [id, { state, task }] of agent.tasks) {
+        const [kind] = behaviorOf(task);
+        if (state !== "RUNNING" || this.#sick.has(id) || this.#isWithin(task, kind)) continue;
+        if (kind === "exit") {
+          agent.setError(id, "task: non-zero exit (1)");
+          agent.exit(id, "FAILED");
+        } else if (kind === "sick") {
+          this.#sick.add(id);
+          agent.setError(id, "unhealthy container");
+        }
+      }
+  }
+}
