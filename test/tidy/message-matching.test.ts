@@ -14,7 +14,10 @@ const matching = new RegExp(
   ].join("|"),
 );
 
-/** Each defines some of our own messages, or is the one reader of a kind of error. */
+/**
+ * Each reads a text that has no field beside it and that earlier releases write too: SwarmKit's `status.err` or update
+ * message, a gRPC status, or a template's error. Anything else gets a code or an action.
+ */
 const owners = [
   "spec/src/backups/holds.ts",
   "spec/src/local-data/task-moves.ts",

@@ -1,6 +1,8 @@
 // The messages of tasks that wait for a restore or a recovery.
+
 import type { Task } from "@swarmkit/proto/types";
 import { formatRestoreCommand, type RestoreScope } from "../text/restore-command.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 
 export const recoveryHold: string =
   "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
@@ -17,7 +19,7 @@ export function formatVolumeHold(
   scope: RestoreScope & { readonly error?: string } = {},
   mayBeDrill = true,
 ): string {
-  const remedy = scope.error?.includes("the service has no backup")
+  const remedy = wireTexts.noBackup.parse(scope.error ?? "")
     ? "it has no backup"
     : `fix the cause that 'swarmctl backup status' shows and run '${formatRestoreCommand(service, scope)}' again`;
   return hasFailed

@@ -62,8 +62,8 @@ export function formatRemedy({ cause, remedy }: Advice, indent: string): string 
 }
 
 /**
- * Separates a message of the form `CAUSE; REMEDY`, for channels that carry only one text. `inputs` are the user's
- * arguments, which the message may repeat without quotes.
+ * Separates a message of the form `CAUSE; REMEDY`, for channels that carry only one text, such as the gRPC status of an
+ * earlier release or of Go SwarmKit. `inputs` are the user's arguments, which the message may repeat without quotes.
  */
 export function parseAdvice(message: string, inputs: readonly string[]): Advice {
   const clauses = splitClauses(message, inputs);

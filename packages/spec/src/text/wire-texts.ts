@@ -63,7 +63,7 @@ export const wireTexts = {
     return [wireTexts.keysUnsaved, wireTexts.databaseHeld].some((it) => it.parse(err));
   },
 
-  /** Splits the refusal of a user, or an error about a policy, which ends with its own remedy. */
+  /** Splits the refusal of a user, or an error about a policy, for a manager that sends no finding with it. */
   parseRemedy(message: string): { readonly why?: string; readonly remedy?: string } | undefined {
     const ofUser = /^(?<why>.+); (?<remedy>[^;]*\ban administrator\b[^;]*)$/;
     const ofPolicy = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/;

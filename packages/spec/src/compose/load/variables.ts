@@ -115,6 +115,7 @@ export function parseVariables(
   const { variables, lines, unset } = parsed;
   for (const { name, line } of unset) {
     problems.warn(placeAt(line), {
+      isUnsetVariable: true,
       what: `variable ${name} is not set`,
       why: "it defaults to an empty string",
       remedy: `set it, or use $$${name} for a literal dollar sign`,

@@ -61,6 +61,7 @@ class Interpolator {
     }
     for (const name of result.unset) {
       problems.warn(node.place, {
+        isUnsetVariable: true,
         what: `variable ${name} is not set`,
         why: "it defaults to an empty string",
         remedy: `set it, give it a default as in \${${name}:-…}, or use $$${name} for a literal dollar sign`,

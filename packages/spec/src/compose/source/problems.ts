@@ -6,6 +6,8 @@ export interface ProblemText {
   readonly what: string;
   readonly why: string;
   readonly remedy: string;
+  /** Marks a warning that --strict turns into an error. */
+  readonly isUnsetVariable?: boolean;
 }
 
 export interface Problem extends ProblemText {

@@ -223,6 +223,7 @@ async function repeatWithConsent(
   if (context.confirm === undefined) return id;
   const { error, openRisks } = await awaitRestore(context, name, id);
   if (openRisks.length === 0) return id;
+  // The stored error ends with this advice for clients of earlier releases, which only print it.
   const reason = error.replace(`; ${adviseAcceptance(openRisks)}`, "");
   const risks = openRisks.map((risk) => ({ reason, remedy: "", risk }));
   const acceptedRisks = await confirmRisks(context, risks);

@@ -1,6 +1,7 @@
 import { Problems } from "@swarmkit/spec/compose";
 import { describe, expect, test } from "vitest";
 import { CliError } from "../../base/errors.ts";
+import { runSwarmctl } from "../../testing/run-swarmctl.ts";
 import { reportProblems } from "./report-problems.ts";
 
 const text = { why: "it is so", remedy: "change it" };
@@ -44,9 +45,22 @@ test("invalid files are rejected even with --lenient", () => {
   expect(error).toMatch(/^compose.yaml:2:5: /);
 });
 
-test("an unset variable is an error in strict mode", () => {
-  expect(report(["warn"]).error).toBeUndefined();
-  expect(report(["warn"], { isStrict: true }).error).toMatch(/^compose.yaml:1:5: /);
+test.each([
+  ["compose.yaml", "$ABSENT", ""],
+  [".env", "$TAG", "TAG=$ABSENT"],
+])("an unset variable in %s is an error in strict mode", async (file, tag, variables) => {
+  const files = new Map([
+    ["/shop/compose.yaml", Buffer.from(`services: {web: {image: "web:1${tag}"}}`)],
+    ["/shop/.env", Buffer.from(variables)],
+  ]);
+  const run = (flags: string) =>
+    runSwarmctl(`stack config -c /shop/compose.yaml${flags}`, { files });
+  expect((await run("")).exitCode).toBe(0);
+  expect((await run(" --strict")).stderr).toMatch(new RegExp(`^Error: .*${file}:.*ABSENT`));
+});
+
+test("other warnings pass in strict mode", () => {
+  expect(report(["warn"], { isStrict: true }).error).toBeUndefined();
 });
 
 test("the same problem in thirty services is reported in one line", () => {

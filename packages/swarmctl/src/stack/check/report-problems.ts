@@ -19,10 +19,8 @@ export function reportProblems(
   problems: Pick<Problems, "all" | "count">,
   { isLenient = false, isStrict = false }: Judgement = {},
 ): void {
-  const isFatal = ({ kind, what }: Problem): boolean =>
-    kind === "error" ||
-    (kind === "unsupported" && !isLenient) ||
-    (kind === "warning" && isStrict && / is not set$/.test(what));
+  const isFatal = ({ isUnsetVariable = false, kind }: Problem): boolean =>
+    kind === "error" || (kind === "unsupported" && !isLenient) || (isStrict && isUnsetVariable);
   const groups = groupAlike(problems.all);
   const fatal = groups.filter(([first]) => isFatal(first));
   for (const [first, more] of groups) {

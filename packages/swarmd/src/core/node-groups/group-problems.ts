@@ -1,7 +1,6 @@
 // Explains what a group cannot resolve by itself. Each message has the form `cause; remedy`.
 
-import { parseReason } from "@swarmkit/spec/problems";
-import { nameSome } from "@swarmkit/spec/text";
+import { formatFinding, nameSome } from "@swarmkit/spec/text";
 import { hostOf } from "../model/engine-support.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { findRecord } from "../records/records.ts";
@@ -78,9 +77,9 @@ export function findWarning(
 
 export function explainJoin(view: ReadView, machine: Machine, isListed: boolean): string {
   const { name } = machine;
-  const reason = new Protection(view).explain(machine);
-  if (reason !== undefined)
-    return `machine ${name} ${reason}; the group cannot manage it, so remove it from the provider's list, for example by removing its tag, and check that the provider uses SWARMKIT_JOIN_TOKEN`;
+  const found = new Protection(view).explain(machine);
+  if (found !== undefined)
+    return `machine ${name} ${formatFinding({ reason: found.why, remedy: found.remedy })}; the group cannot manage it, so remove it from the provider's list, for example by removing its tag, and check that the provider uses SWARMKIT_JOIN_TOKEN`;
   return isListed
     ? `machine ${name} did not join in time; check that new machines start swarmd and can reach the managers`
     : `machine ${name} has neither joined nor been listed by the provider; a leader change can cause that, but if it repeats, check the provider`;
@@ -95,9 +94,10 @@ function explainKept(view: ReadView, machines: readonly Member[], toleratedCount
     .filter((one) => protection.explain(one))[toleratedCount];
   if (machine === undefined) return "";
   const { name, node } = machine;
-  const why = `machine ${name} is not deleted because it ${protection.explain(machine)}`;
-  if (isManager(node) || isReady(node)) return why;
-  return `${parseReason(why).why}; bring its node back, or run 'swarmctl node rm ${node.id}' if that node will never return`;
+  const { remedy = "", why } = protection.explain(machine) ?? {};
+  const reason = `machine ${name} is not deleted because it ${why}`;
+  if (isManager(node) || isReady(node)) return formatFinding({ reason, remedy });
+  return `${reason}; bring its node back, or run 'swarmctl node rm ${node.id}' if that node will never return`;
 }
 
 function explainUnmanaged(names: readonly string[]): string {

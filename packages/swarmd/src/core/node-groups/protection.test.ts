@@ -70,14 +70,14 @@ test.each([
   ["an unrelated newer node", otherNode({ status: { addr: "10.0.0.2" } }), undefined],
 ])("a lost node with %s", (_, fill, reason) => {
   const machine = { ...newMachine, node: { ...node, meta: {} } };
-  expect(ask(fill, (protection) => protection.explain(machine))?.split(";")[0]).toBe(reason);
+  expect(ask(fill, (protection) => protection.explain(machine)?.why)).toBe(reason);
 });
 
 test("a machine that has joined with another token is not deleted as one that never joined", () => {
   const machine = { ...newMachine, name: "web-1" };
-  expect(ask(otherNode({ description }), (protection) => protection.explain(machine))).toContain(
-    "has joined",
-  );
+  expect(
+    ask(otherNode({ description }), (protection) => protection.explain(machine)?.why),
+  ).toContain("has joined");
 });
 
 test.each([

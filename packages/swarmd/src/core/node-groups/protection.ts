@@ -9,6 +9,7 @@ import { isNodeLost } from "@swarmkit/spec/fitness";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import { isMoveOver, isWritableBind, moveRecords } from "@swarmkit/spec/local-data";
 import { copyLeaseRecords } from "@swarmkit/spec/local-data-operations";
+import type { Reason } from "@swarmkit/spec/problems";
 import { containerRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
 import { listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
@@ -28,21 +29,27 @@ export class Protection {
     this.#view = view;
   }
 
-  explain({ isInDoubt, name, node }: Machine): string | undefined {
+  explain({ isInDoubt, name, node }: Machine): Reason | undefined {
     if (node === undefined) {
       const hasJoined = isInDoubt || this.#view.find("node", { by: "name", name }).length > 0;
-      return hasJoined ? "has joined without its own token" : undefined;
+      return hasJoined ? { why: "has joined without its own token", remedy: "" } : undefined;
     }
     if (isManager(node))
-      return `is a manager; run 'swarmctl node demote ${node.id}' if the swarm has enough other managers`;
-    if (isInDoubt) return "has not reported its volumes since the swarm was recovered";
+      return {
+        why: "is a manager",
+        remedy: `run 'swarmctl node demote ${node.id}' if the swarm has enough other managers`,
+      };
+    if (isInDoubt)
+      return { why: "has not reported its volumes since the swarm was recovered", remedy: "" };
     if (node.description !== undefined && swarmdVersionOf(node) === "")
-      return `runs Docker's agent, which does not report its volumes; drain its node, and run 'swarmctl node rm --force ${node.id}'`;
-    return (
-      this.#explainData(node.id) ??
-      explainKeepLabel(node) ??
-      (isReady(node) ? undefined : this.#explainLost(node))
-    );
+      return {
+        why: "runs Docker's agent, which does not report its volumes",
+        remedy: `drain its node, and run 'swarmctl node rm --force ${node.id}'`,
+      };
+    const found = this.#explainData(node.id) ?? explainKeepLabel(node);
+    if (found !== undefined || isReady(node)) return found;
+    const why = this.#explainLost(node);
+    return why === undefined ? undefined : { why, remedy: "" };
   }
 
   /** Why autoscaling leaves a node alone that a user could still have drained. */
@@ -63,26 +70,35 @@ export class Protection {
     return undefined;
   }
 
-  #explainData(nodeId: string): string | undefined {
+  #explainData(nodeId: string): Reason | undefined {
     const view = this.#view;
     const moveAway = `run 'swarmctl node drain --move-volumes ${nodeId}' to move the data of running services`;
     // `VolumeReports` asks the node whether its outdated copies have been written to.
     const isUp = (id: string): boolean => id !== nodeId && !isNodeLost(view.get("node", id));
     const copy = listDataOn(view, nodeId).volumes.find((it) => findLoss(view, it, { isUp }));
     if (copy !== undefined)
-      return `has the data of volume ${copy.name}; ${moveAway}, and export and remove any volume that stays (see 'swarmctl volume ls --local')`;
+      return {
+        why: `has the data of volume ${copy.name}`,
+        remedy: `${moveAway}, and export and remove any volume that stays (see 'swarmctl volume ls --local')`,
+      };
     const service = findStickyUser(view, nodeId);
     if (service !== undefined)
-      return `has the data of service ${service.spec.annotations.name}; ${moveAway}`;
+      return { why: `has the data of service ${service.spec.annotations.name}`, remedy: moveAway };
     for (const move of listRecords(view, moveRecords).values())
       if (!isMoveOver(move) && [move.sourceId, move.targetId].includes(nodeId))
-        return "is part of a volume move; wait until the move has finished";
+        return { why: "is part of a volume move", remedy: "wait until the move has finished" };
     const [lease] = listRecordsOn(view, copyLeaseRecords, nodeId);
     if (lease !== undefined)
-      return `is part of the ${lease.operation} of volume ${lease.name}; wait until it has finished`;
+      return {
+        why: `is part of the ${lease.operation} of volume ${lease.name}`,
+        remedy: "wait until it has finished",
+      };
     for (const { name, node } of listRecords(view, containerRecords).values())
       if (node === nodeId)
-        return `has the standalone container ${name}; create it again on another node if you need it, and remove this one`;
+        return {
+          why: `has the standalone container ${name}`,
+          remedy: "create it again on another node if you need it, and remove this one",
+        };
     return undefined;
   }
 
@@ -104,10 +120,13 @@ export class Protection {
   }
 }
 
-function explainKeepLabel({ id, spec }: Node): string | undefined {
+function explainKeepLabel({ id, spec }: Node): Reason | undefined {
   const why = readLabel(spec.annotations.labels, nodeMarkers.keep)?.replaceAll(";", ",");
   if (why === undefined) return undefined;
-  return `is marked to be kept (${why}); once it has no containers or files that you need, run 'swarmctl node update --label-rm ${nodeMarkers.keep} ${id}'`;
+  return {
+    why: `is marked to be kept (${why})`,
+    remedy: `once it has no containers or files that you need, run 'swarmctl node update --label-rm ${nodeMarkers.keep} ${id}'`,
+  };
 }
 
 /** Describes a host directory in which a project or a service with sticky volumes keeps data on the node. */

@@ -131,7 +131,7 @@ function toStatus(census: Census): NodeGroupStatus {
       nodeId: machine.nodeId,
       state: stateOf(machine),
       note:
-        protection.explain(machine)?.split("; ")[0] ??
+        protection.explain(machine)?.why ??
         (min < max && machine.node ? protection.explainDisruption(machine.node) : "") ??
         "",
     }));

@@ -40,10 +40,8 @@ export async function openUserView(
     over.abort();
     client.close();
     const failure = toCliError(error, "loading the swarm").parts;
-    // The rest of the manager's message advises users of the command line.
-    const why = failure.why.replace(/; run 'swarmctl login'.*/, "");
     const isKeyRefused = user === undefined && hasStatus(error, "PERMISSION_DENIED");
-    return { ok: false, failure: { ...failure, why }, isKeyRefused };
+    return { ok: false, failure, isKeyRefused };
   }
 }
 

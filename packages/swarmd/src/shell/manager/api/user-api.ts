@@ -13,7 +13,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { readFindings, withFindings } from "@swarmkit/spec/admission";
 import type { IdSource } from "../../../core/lib/ids.ts";
-import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
+import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import { judgeIssuer, planIssuerCheck } from "../../../core/users/issuer-check.ts";
@@ -30,7 +30,7 @@ import { readRules } from "../../../core/users/login-rules.ts";
 import type { Clock } from "../../base/clock.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { hashOf } from "../../identity/join/hash.ts";
-import { discover, explainFailure } from "../login/issuer-requests.ts";
+import { describeIssuerFailure, discover } from "../login/issuer-requests.ts";
 import type { TokenVerifier } from "../login/token-verifier.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { Call } from "./call.ts";
@@ -116,8 +116,9 @@ export class UserApi {
     const ca = planIssuerCheck(unwrap(await this.#options.store.readFresh()), rule);
     if (ca === undefined) return [];
     const named = await discover(rule.issuer, { ca, environment: process.env }).then(
-      ({ issuer }) => succeed(String(issuer)),
-      (error: unknown) => explainFailure(`read the discovery document of ${rule.issuer}`, error),
+      ({ issuer }) => String(issuer),
+      (error: unknown) =>
+        describeIssuerFailure(`read the discovery document of ${rule.issuer}`, error),
     );
     return unwrap(judgeIssuer(rule, named));
   }

@@ -1,9 +1,12 @@
 // The leader's requests to OpenID Connect providers. A client may have no right to read a response, which can also repeat
 // the client secret, so errors do not quote it.
+
 import type { LoginCode } from "@swarmkit/proto/types";
 import { isSecureUrl } from "@swarmkit/spec/access";
+import { formatFinding } from "@swarmkit/spec/text";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Claims } from "../../../core/users/claims.ts";
+import type { IssuerFailure } from "../../../core/users/issuer-check.ts";
 import { describeFailure } from "../../base/http-request.ts";
 import { readBody } from "../../base/read-body.ts";
 import { type Environment, findProxy, sendRequest } from "../gateway/outbound-proxy.ts";
@@ -75,12 +78,16 @@ export async function requestIdToken(
 }
 
 export function explainFailure(action: string, error: unknown): Refusal {
+  // Clients would try another manager after "unavailable".
+  return refuse("failed-precondition", formatFinding(describeIssuerFailure(action, error)));
+}
+
+export function describeIssuerFailure(action: string, error: unknown): IssuerFailure {
   // Node.js appends advice about its own flags.
   const why = describeFailure(error).replace(/;.*/s, "");
   const remedy =
     "check that the managers can reach it, and set the rule's --issuer-ca if it has a private CA";
-  // Clients would try another manager after "unavailable".
-  return refuse("failed-precondition", `the leader cannot ${action}: ${why}; ${remedy}`);
+  return { reason: `the leader cannot ${action}: ${why}`, remedy };
 }
 
 /** A POST also returns the body of an OAuth error. */

@@ -64,7 +64,7 @@ export function Reference({
   return name === undefined ? fallback || "–" : <a href={href(to, id)}>{name}</a>;
 }
 
-/** Shows the quoted commands and flags in a message as code. */
+/** Shows the quoted commands and flags in a message as code. This is only typography: a button needs an action. */
 export function markCommands(text: string) {
   return text
     .split(/'((?:swarmctl |docker |--)[^']+)'/)
