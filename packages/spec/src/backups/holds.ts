@@ -1,6 +1,7 @@
 // The messages of tasks that wait for a restore or a recovery.
 
 import type { Task } from "@swarmkit/proto/types";
+import { advise, type Remedy } from "../text/action.ts";
 import { formatRestoreCommand, type RestoreScope } from "../text/restore-command.ts";
 import { wireTexts } from "../text/wire-texts.ts";
 
@@ -27,19 +28,21 @@ export function formatVolumeHold(
     : `waiting for volume ${volume} to be restored from ${scope.reverts?.length ? "an old copy" : "a backup"}`;
 }
 
-export interface RestoreHold {
+export interface RestoreHold extends Remedy {
   readonly why: string;
-  readonly remedy: string;
 }
 
 export function readRestoreHold({ status: { err, state } }: Task): RestoreHold | undefined {
   if (state !== "PENDING") return undefined;
   if (err === recoveryHold)
-    return { why: "the swarm is being recovered", remedy: "run 'swarmctl backup recover'" };
+    return { why: "the swarm is being recovered", ...advise({ kind: "recover" }) };
   const [, awaited, from] = /^waiting for (volume \S+) to be restored(.*)/.exec(err) ?? [];
   if (awaited !== undefined) {
-    const remedy = "wait; 'swarmctl backup status' shows the state of the restore";
-    return { why: `${awaited} is being restored${from}`, remedy };
+    const advice = advise(
+      { kind: "backup-status" },
+      (it) => `wait; ${it} shows the state of the restore`,
+    );
+    return { why: `${awaited} is being restored${from}`, ...advice };
   }
   const [, why, remedy = ""] = /^(the restore of \S+ is incomplete); (.*)/.exec(err) ?? [];
   return why === undefined ? undefined : { why, remedy };
