@@ -81,8 +81,8 @@ test("a rolling update replaces one task at a time, and pauses on failure", asyn
   await swarm.untilRunning(id, 4, (task) => hasImage(task, image));
   const failed = await swarm.ctl("service", "update", "rolled", "--command", "false");
   expect(failed, "an update that fails ends the waiting").toMatchObject({ status: 7 });
-  expect(failed.stderr).toContain(
-    "Error: the update of service rolled is paused: update paused due to failure",
+  expect(failed.stderr).toMatch(
+    /^Error: service rolled is .*, and its update is paused: task \w+ failed/m,
   );
 });
 

@@ -115,7 +115,7 @@ async function provokeFailures(hosts: ContainerHosts, note: Note): Promise<void>
   );
   expect(traced).toMatch(/unhealthy container: .* : port 80 '\*\*\*' \*\*\*/);
   expect(truncated).toContain("unhealthy container: ***...");
-  expect(hooked).toMatch(/^Last log lines of hooked-.*\n {2}(.*\n)*.*port 80 '\*\*\*' \*\*\*/m);
+  expect(hooked).toMatch(/^ {2}Last log lines of hooked-.*\n {4}(.*\n)*.*port 80 '\*\*\*' \*\*\*/m);
 
   // The next swarmd finds the container unhealthy before it has received any secret.
   await local.manager.stop("SIGKILL");

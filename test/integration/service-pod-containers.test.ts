@@ -134,7 +134,7 @@ describe.runIf(isPossible)("a sidecar", () => {
     for (const line of ["stack logs bad", "stack logs bad --grep am"])
       expect(await logs(line)).toEqual(["app.pre_start.1 I am broken"]);
     const { stderr } = await deploy("hook", [says("fine", "true"), says("broken", "exit 3")], "");
-    expect(stderr).toMatch(/Last log lines of \S+\/app\.pre_start\.2 .*\n {2}I am \*{3}\n/);
+    expect(stderr).toMatch(/Last log lines of \S+\/app\.pre_start\.2 .*\n {4}I am \*{3}\n/);
   });
 
   test("that never starts is followed only until its task terminates", async () => {

@@ -97,7 +97,7 @@ describe.runIf(isPossible).concurrent("a service that crashes", () => {
   test("fails its first deployment, which prints its last log lines", async () => {
     const { status, stderr } = await deploy("loop", crashing);
     expect([status, stderr]).toEqual([7, expect.stringContaining("keeps crashing")]);
-    expect(stderr).toMatch(/^Last log lines of loop_web .*\n {2}no database\n/m);
+    expect(stderr).toMatch(/^ {2}Last log lines of loop_web .*\n {4}no database\n/m);
   });
 });
 

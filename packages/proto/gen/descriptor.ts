@@ -366,7 +366,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 delay Duration
 5 interval Duration
 6 deployments bool
-7 swarm_name string`,
+7 swarm_name string
+8 log_lines bool`,
   AddReceiverResponse: `swarmkit.extension.v1.AddReceiverResponse`,
   AddUserKeyRequest: `swarmkit.extension.v1.AddUserKeyRequest
 1 name string
@@ -2004,7 +2005,8 @@ export const messages: Readonly<Record<string, string>> = {
 9 queued_messages uint32
 10 dropped_messages uint32
 11 deployments bool
-12 swarm_name string`,
+12 swarm_name string
+13 log_lines bool`,
   RecoveryKit: `swarmkit.extension.v1.RecoveryKit
 1 variables string map`,
   RecreateServicesRequest: `swarmkit.extension.v1.RecreateServicesRequest

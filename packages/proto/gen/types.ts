@@ -488,6 +488,8 @@ export interface AddReceiverRequest extends Message {
   readonly deployments: boolean;
   /** What messages call the swarm. Empty for its ID. Not for a heartbeat. */
   readonly swarmName: string;
+  /** Also send the last log lines of a failed task, masked. Not for a heartbeat. Release 0.5.0 ignores this. */
+  readonly logLines: boolean;
 }
 
 /** Empty. */
@@ -4027,6 +4029,7 @@ export interface ReceiverStatus extends Message {
   readonly droppedMessages: number;
   readonly deployments: boolean;
   readonly swarmName: string;
+  readonly logLines: boolean;
 }
 
 /** Everything that is needed to read the repository. */

@@ -43,6 +43,15 @@ test("a writer does not return to a lost host's directory after a restore", asyn
   expect((await run("volume ls --old")).stdout).toContain(`/srv/files  ${from.name}`);
 });
 
+test("a restore does not report an earlier failure as its progress", async () => {
+  const { run, world } = await start(`${writer}; backup db`);
+  for (const agent of world.swarm.agents.values()) agent.loseAll("node fault");
+  await world.wait(20_000);
+  expect((await run("service ps shop_db")).stdout).toContain("FAILED");
+  const { exitCode, stderr } = await run("backup restore shop_db");
+  expect([exitCode, stderr]).toEqual([0, expect.not.stringContaining("failed on")]);
+});
+
 test("writers return together from an empty directory", async () => {
   const { from, hostOf, run, to, world } = await start(
     "safe; file accept db /c=/srv/files; file accept web /c=/srv/files; write; wait 4",

@@ -63,7 +63,9 @@ describe("a command that runs once", () => {
     const world = new DeployWorld();
     finishSeeds(world, (run) => (run === 3 ? 8000 : 0));
     const { stderr } = await deploy(world, "a: {image: seed}");
-    expect(stderr).toMatch(/^Error: .* keeps rerunning its command.*\n {2}Fix: .*restart: "no"/m);
+    expect(stderr).toMatch(
+      /^Error: .* keeps rerunning its command.*\n(?: {2}Last .*\n {4}.*\n)? {2}Fix: .*restart: "no"/m,
+    );
     await expectAdvice(world, "shop_a", 'restart: "no"');
   });
 

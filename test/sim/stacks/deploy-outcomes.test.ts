@@ -24,8 +24,10 @@ describe("a crash loop", () => {
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const { exitCode, stderr, elapsedMs } = await world.run(deploy(`{web: {${crashing}}}`));
       expect([exitCode, elapsedMs < 45_000]).toEqual([7, true]);
-      expect(stderr).toMatch(/^Last log lines of shop_web .*\n {2}cannot open \?\[2Jconfig\n/m);
-      expect(stderr).toContain("Error: service shop_web keeps crashing");
+      expect(stderr).toMatch(
+        /^Error: .*\n {2}Last log lines of shop_web .*\n {4}cannot open \?\[2Jconfig\n/m,
+      );
+      expect(stderr).toContain("Error: service shop_web is down, and keeps crashing");
     }
   });
 

@@ -8,7 +8,7 @@ const template = (fields: string) => `--format ${fields.replace(/\w+/g, "{{.$&}}
 test.each(["replicated-job", "global-job"])("a failed %s shows its log", async (mode) => {
   const swarm = new Swarm();
   for (const agent of swarm.swarm.agents.values()) agent.isJobBroken = () => true;
-  const log = /^Last log lines of \w+ .*\n {2}cannot open/m;
+  const log = /^ {2}Last log lines of \w+ .*\n {4}cannot open/m;
   const flags = `--name once --mode ${mode} --restart-condition none`;
   expect(await swarm.ctl(`service create ${flags} web:1`, {}, 7)).toMatch(log);
   expect(await swarm.ctl("job wait once", {}, 7)).toMatch(log);
@@ -43,7 +43,7 @@ describe("a service", () => {
       {},
       7,
     );
-    expect(output).toMatch(/Last log lines of web-pre-deploy-.*\n {2}cannot open/);
+    expect(output).toMatch(/Last log lines of web-pre-deploy-.*\n {4}cannot open/);
     expect(output).toContain("the pre-deploy hook failed");
     expect(swarm.images("web")).toBe("web:1");
     await swarm.ctl("service rollback web");
@@ -51,7 +51,7 @@ describe("a service", () => {
 
   test("masks its environment values in a failed hook's log", async () => {
     const line = `service create --name web --env PW=open --pre-deploy ${crashingCommand} web:1`;
-    expect(await new Swarm().ctl(line, {}, 7)).toContain("\n  cannot *** ");
+    expect(await new Swarm().ctl(line, {}, 7)).toContain("\n    cannot *** ");
   });
 
   test("has a bounded history, and returns to a revision without its gates", async () => {

@@ -3,11 +3,13 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { isGatewayTask } from "../gateway/index.ts";
+import { isAvailable } from "../health.ts";
 import { isWanted, restartCondition, restartDelay } from "../index.ts";
 import { explainOtherDirectory } from "../local-data/directories.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { backOffOf } from "../releases/index.ts";
 import { stackLabel } from "../stack/labels.ts";
+import { advise, type Remedy } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
@@ -15,6 +17,8 @@ import type { Reason } from "./reason.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;
+/** A task that follows several crashes must run at least this long before their advice is dropped. */
+const provenMsMin = 60_000;
 /** A restart delay this long is a schedule, so the task is meant to exit. */
 export const scheduleDelayMsMin = 60_000;
 /** Includes the container's startup. A task that exits with 0 after a longer time has done some work. */
@@ -29,7 +33,7 @@ const loginRefused =
 const expiryAdvice = "if the stored credentials have expired, use a long-lived read-only token";
 
 /**
- * Remedies by error message. TASK is replaced by the task ID, and UPDATE by the command that updates its service. Nodes
+ * Remedies by error message. LOGS is replaced by the command that prints the log, and UPDATE by the command that updates its service. Nodes
  * keep these phrases when they mask an error, so add a new one to swarmd's `task-text.ts` too.
  */
 const remedies: readonly (readonly [RegExp, string])[] = [
@@ -72,7 +76,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /out of memory/i,
-    "raise the memory limit, or set one if the whole node ran out ('UPDATE --limit-memory SIZE'), or check 'swarmctl task logs TASK' for the cause",
+    "raise the memory limit ('UPDATE --limit-memory SIZE'), or set one if the whole node ran out",
   ],
   [
     /non-zero exit \(137\)/,
@@ -80,12 +84,9 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /non-zero exit \(12[67]\)/,
-    "a command was not found or is not executable: check 'swarmctl task logs TASK' for its name",
+    "a command was not found or is not executable: check LOGS for its name",
   ],
-  [
-    /unhealthy|before it became healthy/,
-    "the health check failed: run 'swarmctl task logs TASK' to see the logs",
-  ],
+  [/unhealthy|before it became healthy/, "the health check failed: run LOGS to see the logs"],
   [
     portTaken,
     "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm OLD --publish-add NEW')",
@@ -108,7 +109,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /executable file not found|command not found|no such file or directory|permission denied/i,
-    "check --command and the image",
+    "check that the image has the command, or change it ('UPDATE --command COMMAND')",
   ],
   [
     /assigned node no longer meets constraints/,
@@ -134,14 +135,14 @@ export function explainFailure(task: Task): Reason {
   const why = hasExitedEarly(task)
     ? "it exited with code 0 right after its start"
     : lastWords(task);
-  return { why, remedy: adviseAfter(task) };
+  return { why, ...findRemedy(task) };
 }
 
 /** A failed `pre_stop` step does not fail its task. */
 export function explainStopFailure(task: Task): readonly Reason[] {
   const { err, state } = task.status;
   const isStopped = state === "SHUTDOWN" || state === "COMPLETE";
-  return isStopped && memberPrefix.test(err) ? [{ why: err, remedy: adviseAfter(task) }] : [];
+  return isStopped && memberPrefix.test(err) ? [{ why: err, ...findRemedy(task) }] : [];
 }
 
 /**
@@ -160,7 +161,20 @@ export function explainPast(
   const { nodeId } = failures.last;
   const other = ![nodeId, ""].includes(task.nodeId) && nodes.find(({ id }) => id === nodeId);
   const why = `${other ? `on ${nodeName(other)}, ` : ""}${describeFailures(failures, nowMs)}`;
-  return [{ why, remedy: adviseAfter(failures.last) }];
+  if (hasOvercome(task, failures, nowMs))
+    return [{ why, remedy: "no action is needed unless it fails again" }];
+  return [{ why, ...findRemedy(failures.last) }];
+}
+
+/** Whether the task runs, and is not just between two crashes. The advice about the failures is then out of date. */
+export function hasOvercome({ status }: Task, { count, last }: Failures, nowMs: number): boolean {
+  if (!isAvailable(status)) return false;
+  if (last.status.state === "REJECTED" || last.status.message === startingMessage) return true;
+  // The next crash of a loop may take somewhat longer than the last one.
+  const lifeMs = endedMs(last) - toMs(last.meta.createdAt);
+  const proofMs =
+    count > 1 ? Math.max(provenMsMin, 2 * lifeMs) : lifeMs < provenMsMin ? 2 * lifeMs : 0;
+  return nowMs - toMs(status.timestamp) >= proofMs;
 }
 
 /** The recent failures of one slot. */
@@ -248,7 +262,8 @@ export function describeEnd(task: Task): string {
   if (task.status.state === "COMPLETE") return " with exit code 0";
   const words = lastWords(task);
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
-  if (code === undefined || memberPrefix.test(words)) return `: ${words}`;
+  if (code === undefined || memberPrefix.test(words))
+    return `: ${memberPrefix.test(words) ? words : shortenPortError(words)}`;
   return ` with exit code ${code}${cause === undefined ? "" : ` (${cause})`}`;
 }
 
@@ -280,10 +295,36 @@ export function shortenPortError(error: string): string {
 }
 
 export function adviseAfter(task: Task): string {
-  const { id, serviceAnnotations, status } = task;
-  const words = lastWords(task);
+  return findRemedy(task).remedy;
+}
+
+/** Returns what to do about a failed task. */
+export function findRemedy(task: Task): Remedy {
+  const { id, nodeId, serviceAnnotations, status } = task;
   if (isHostFailure(status))
-    return `the service is not at fault: run 'swarmctl node inspect ${task.nodeId}' to see whether its node has recovered`;
+    return advise(
+      { kind: "inspect-node", name: nodeId },
+      (it) => `the service is not at fault: run ${it} to see whether its node has recovered`,
+    );
+  const special = adviseOnSpecialCase(task);
+  if (special !== undefined) return { remedy: special };
+  // A task that never ran has no logs.
+  const usual =
+    status.state === "REJECTED" || status.message === startingMessage
+      ? "the node rejected the task before it started: fix the service's settings ('UPDATE')"
+      : "run LOGS to see the logs";
+  const known = remedies.find(([pattern]) => pattern.test(lastWords(task)))?.[1] ?? usual;
+  const logs = advise({ kind: "task-logs", name: id }, (it) =>
+    known
+      .replace("LOGS", it)
+      .replace("UPDATE", `swarmctl service update ${serviceAnnotations.name}`),
+  );
+  return /^[^']*LOGS/.test(known) ? logs : { remedy: logs.remedy };
+}
+
+function adviseOnSpecialCase(task: Task): string | undefined {
+  const { id } = task;
+  const words = lastWords(task);
   const [, kind, name] = memberPrefix.exec(words) ?? [];
   if (name !== undefined) return adviseOnMember(task, kind === "step", name);
   if (isGatewayTask(task) && portTaken.test(words))
@@ -304,17 +345,9 @@ export function adviseAfter(task: Task): string {
     return "the service is not at fault: the task was stopped so that you can decide which data the replica keeps";
   const setting = suggestSetting(task);
   if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
-  const known = remedies.find(([pattern]) => pattern.test(words))?.[1];
   if (hasFollowedData(task))
     return `wait for its replacement, which needs that node; if it does not start, run 'swarmctl task why ${task.serviceAnnotations.name}'`;
-  // A task that never ran has no logs.
-  const usual =
-    status.state === "REJECTED" || status.message === startingMessage
-      ? "the node rejected the task before it started: fix the service's settings ('UPDATE')"
-      : "run 'swarmctl task logs TASK' to see the logs";
-  return (known ?? usual)
-    .replace("TASK", id)
-    .replace("UPDATE", `swarmctl service update ${serviceAnnotations.name}`);
+  return undefined;
 }
 
 /** Returns the remedy if the node has rejected the task because its data is replaced, missing or emptied. */
@@ -340,7 +373,7 @@ function adviseOnMember(task: Task, isStep: boolean, name: string): string {
   if (loginRefused.test(error) && !rateLimited.test(error))
     return `run 'docker login' for the registry, and deploy again with --with-registry-auth; or check the image name; ${expiryAdvice}`;
   const general = remedies.find(([pattern]) => pattern.test(error))?.[1];
-  if (general !== undefined && !/UPDATE|TASK|--command/.test(general)) return general;
+  if (general !== undefined && !/UPDATE|LOGS/.test(general)) return general;
   const fix = `fix ${name} in the Compose file, and deploy again`;
   const hasLog = /^(?:exited|unhealthy)/.test(error) && (!isStep || name.includes(".pre_start."));
   if (!hasLog) return fix;

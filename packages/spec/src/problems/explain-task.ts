@@ -14,15 +14,17 @@ import {
   readAwaitedVolume,
   readUnfitWait,
 } from "../local-data/index.ts";
-import { formatShellLine } from "../parse/index.ts";
 import { fullNetworksIn } from "../placement/index.ts";
 import { isPod } from "../pods/members.ts";
 import { durationType } from "../policies/types.ts";
+import type { StackRecord } from "../releases/index.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { usesGossip } from "../swarmd-version.ts";
+import { advise } from "../text/action.ts";
 import { wireTexts } from "../text/index.ts";
 import { nodeName } from "../text/names.ts";
 import { formatAgo, toMs } from "../text/time.ts";
+import { findQuotedTask } from "./excerpt.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import {
   explainAwaitedNode,
@@ -39,13 +41,16 @@ import {
   explainFailure,
   explainPast,
   explainStopFailure,
+  findFailures,
   hasExitedEarly,
+  hasOvercome,
 } from "./explain-failure.ts";
 import { expiredLeaseReason, explainLeaseWait } from "./explain-fencing.ts";
 import { explainEngine, listFaults } from "./explain-fitness.ts";
+import { explainHealthCheck, type PendingCheck } from "./explain-health-check.ts";
 import { explainPlacement } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
-import { explainUpdate } from "./explain-update.ts";
+import { explainUpdate, findFailedInUpdate, isPausedByFailure } from "./explain-update.ts";
 import { findLocalData, warnOfMove } from "./local-data.ts";
 import { placeOf } from "./predecessor.ts";
 import type { Reason } from "./reason.ts";
@@ -71,6 +76,10 @@ export interface TaskFacts {
   readonly backup?: BackupStatus | undefined;
   /** By task ID, the hard affinity rules that no longer hold. */
   readonly brokenRules?: ReadonlyMap<string, Reason> | undefined;
+  /** The revisions of the service's stack. Needed only if a failure has paused its update. */
+  readonly history?: readonly StackRecord[] | undefined;
+  /** The health check of a starting task, as its engine reports it. */
+  readonly pendingCheck?: PendingCheck | undefined;
   readonly nowMs: number;
 }
 
@@ -94,6 +103,10 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const { id: taskId, status } = task;
   const hasLeft =
     status.state === "RUNNING" && ![task.nodeId, ""].includes(facts.move?.sourceId ?? "");
+  const { service, siblings, nowMs } = facts;
+  const failure = isTerminal(status.state) ? task : findFailures(task, siblings, nowMs)?.last;
+  const ofUpdate = failure && explainFailedUpdate(failure, facts);
+  const update = service ? explainUpdate(service, facts.tasks, nowMs, facts.history) : [];
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
     summary,
@@ -101,7 +114,8 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
       ...reasons,
       ...offerBackup(task, facts),
       ...(hasLeft ? [] : explainFailedMove(facts.move, facts.nodes)),
-      ...explainService(facts),
+      ...(ofUpdate && reasons.includes(ofUpdate) ? [] : update),
+      ...(service ? findPortProblems(service, facts.nodes).values() : []),
     ],
   });
   if (isTerminal(status.state)) {
@@ -109,13 +123,16 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     if (hasExitedEarly(task)) return explain("has exited", [explainFailure(task), ...after]);
     if (status.state === "COMPLETE") return explain("has completed", after);
     if (["FAILED", "REJECTED"].includes(status.state)) {
-      return explain(`has terminated: ${status.state}`, [explainEnd(task, facts), ...after]);
+      return explain(`has terminated: ${status.state}`, [
+        ofUpdate ?? explainEnd(task, facts),
+        ...after,
+      ]);
     }
     return explain("was stopped", [explainStop(task, facts), ...after]);
   }
   if (!isWanted(task)) return explain("is stopping", [explainStop(task, facts)]);
   const node = facts.nodes.find(({ id }) => id === task.nodeId);
-  const past = explainPast(task, facts.siblings, facts.nowMs, facts.nodes);
+  const past = ofUpdate ? [ofUpdate] : explainPast(task, siblings, nowMs, facts.nodes);
   const hold = readRestoreHold(task);
   if (hold !== undefined) return explain("is waiting for a restore", [hold]);
   if (awaitedServicesOf(task).length > 0) {
@@ -174,6 +191,8 @@ function explainAssigned(
   if (status.state === "RUNNING") return [`is running ${place}`, known];
   const unattached = explainUnattached(task, node, facts.nowMs);
   if (unattached.length > 0) return [`is ${status.state} ${place}`, [...known, ...unattached]];
+  const check = explainHealthCheck(task, facts.pendingCheck, facts.nowMs);
+  if (check !== undefined) return [`is ${status.state} ${place}`, [...known, check]];
   // Do not suggest waiting for a start if earlier attempts have failed.
   const start =
     (past.length > 0 || isDisabled) && status.err === "" ? [] : [explainStart(task, facts)];
@@ -187,8 +206,8 @@ function explainUnfitDataNode(task: Task, { nodes }: TaskFacts): readonly Reason
 
 function explainLocalRestart({ id, status }: Task): readonly Reason[] {
   if (wireTexts.restartedByNode.parse(status.message) === undefined) return [];
-  const remedy = `run 'swarmctl task logs ${id}' to see why it exited`;
-  return [{ why: `its container was ${status.message}`, remedy }];
+  const logs = advise({ kind: "task-logs", name: id }, (it) => `run ${it} to see why it exited`);
+  return [{ why: `its container was ${status.message}`, ...logs }];
 }
 
 function explainUnrouted(task: Task): Reason {
@@ -198,7 +217,10 @@ function explainUnrouted(task: Task): Reason {
     : "";
   return {
     why: task.status.err,
-    remedy: `it gets no traffic until its health check passes${limit}: run 'swarmctl task logs ${task.id}' to see the logs`,
+    ...advise(
+      { kind: "task-logs", name: task.id },
+      (it) => `it gets no traffic until its health check passes${limit}: run ${it} to see the logs`,
+    ),
   };
 }
 
@@ -215,12 +237,44 @@ export function chooseTask(facts: Omit<TaskFacts, "siblings">): Task | undefined
   )[0]?.task;
 }
 
+/** A replica that does not serve comes before any that does, whatever that one has to report. */
 function rankTrouble(task: Task, facts: TaskFacts): number {
   const { state } = task.status;
-  if (state === "FAILED" || state === "REJECTED") return 4;
+  const node = facts.nodes.find(({ id }) => id === task.nodeId);
+  if (state === "FAILED" || state === "REJECTED")
+    return facts.service && !isNeeded(facts.service, node, task) ? 0 : 7;
   if (!isWanted(task)) return 0;
-  const hasReasons = explainTask(task, facts).reasons.length > 0;
-  return (state === "RUNNING" && !isUnrouted(task) ? 1 : 2) + (hasReasons ? 1 : 0);
+  const failures = findFailures(task, facts.siblings, facts.nowMs);
+  const isFailing = failures !== undefined && !hasOvercome(task, failures, facts.nowMs);
+  const isLost = node !== undefined && node.status.state !== "READY";
+  if (isLost || (!isAvailable(task.status) && task.status.err !== "")) return 6;
+  if (isFailing) return 5;
+  if (!isAvailable(task.status)) return 4;
+  const reasons = explainState(task, { ...facts, service: undefined }).reasons.length;
+  return reasons > Number(failures !== undefined) ? 3 : 1 + reasons;
+}
+
+/** The history keeps the failed tasks of slots and nodes that the service no longer uses. */
+function isNeeded({ spec }: Service, node: Node | undefined, { slot }: Task): boolean {
+  return spec.global
+    ? node?.status.state !== "DOWN"
+    : slot <= (spec.replicated?.replicas ?? Infinity);
+}
+
+/** Returns the task whose log belongs to the explanation. A task that has overcome its failures has none. */
+export function findExplainingTask(task: Task, facts: TaskFacts): Task | undefined {
+  const { nowMs, pendingCheck, service, siblings, tasks } = facts;
+  const failures = isWanted(task) ? findFailures(task, siblings, nowMs) : undefined;
+  const own =
+    failures && hasOvercome(task, failures, nowMs)
+      ? undefined
+      : findQuotedTask(task, siblings, nowMs);
+  const hasUpdateFailed =
+    service && (isPausedByFailure(service) || service.updateStatus?.state.startsWith("ROLLBACK"));
+  const ofUpdate = hasUpdateFailed ? findFailedInUpdate(service, tasks) : undefined;
+  // The log is shown below the first reason.
+  const isFirst = explainState(task, { ...facts, service: undefined }).reasons.length === 0;
+  return own ?? (pendingCheck && task) ?? (isFirst ? ofUpdate : undefined);
 }
 
 function offerBackup(task: Task, facts: TaskFacts): readonly Reason[] {
@@ -239,18 +293,19 @@ function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
   const reason = explainFailure(task);
   const node = nodes.find(({ id }) => id === task.nodeId);
   if (node !== undefined && isHostFailure(task.status)) {
-    const [{ remedy } = reason] = listFaults(node);
+    const [fault = reason] = listFaults(node);
     const isFinal = restartCondition(task) === "NONE" && task.jobIteration === undefined;
     const restart = `; its restart condition is none, so run 'swarmctl service update ${task.serviceAnnotations.name} --force' if no task has replaced it`;
     return {
+      ...fault,
       why: `${reason.why} (on ${nodeName(node)})`,
-      remedy: isFinal ? remedy + restart : remedy,
+      remedy: isFinal ? fault.remedy + restart : fault.remedy,
     };
   }
   const data = findLocalData(task, { nodes, places: [task] });
   if (data === undefined || !wireTexts.constraintsBroken.parse(reason.why)) return reason;
   const remedy = `make that node meet the constraints again: ${warnOfMove(data)}`;
-  return { ...reason, remedy };
+  return { why: reason.why, remedy };
 }
 
 /** Describes the task that replaced a terminated one. */
@@ -261,7 +316,9 @@ function explainSuccessor(task: Task, { siblings }: TaskFacts): readonly Reason[
     .sort((left, right) => created(right) - created(left))[0];
   if (newest === undefined) return [];
   const why = `task ${newest.id} replaced it and is ${newest.status.state}`;
-  return [{ why, remedy: `run 'swarmctl task why ${newest.id}' for details` }];
+  return [
+    { why, ...advise({ kind: "explain", name: newest.id }, (it) => `run ${it} for details`) },
+  ];
 }
 
 function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
@@ -271,13 +328,19 @@ function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
   if (service === undefined) return { why: "its service was removed", remedy };
   const node = nodes.find(({ id }) => id === task.nodeId);
   const name = node === undefined ? "" : nodeName(node);
-  const ps = `run 'swarmctl service ps ${task.serviceAnnotations.name}' to see the current tasks`;
+  const ps = advise(
+    { kind: "list-tasks", name: task.serviceAnnotations.name },
+    (it) => `run ${it} to see the current tasks`,
+  );
   if (task.status.message === engineShutdownMessage) {
-    return { why: "Docker or its host was shut down", remedy: ps };
+    return { why: "Docker or its host was shut down", ...ps };
   }
   if (node?.spec.availability === "DRAIN") {
-    const activate = `run 'swarmctl node activate ${formatShellLine([name])}' to allow tasks on it again`;
-    return { why: `node ${name} is drained`, remedy: activate };
+    const activate = advise(
+      { kind: "activate", name },
+      (it) => `run ${it} to allow tasks on it again`,
+    );
+    return { why: `node ${name} is drained`, ...activate };
   }
   if (node?.status.state === "DOWN") {
     return { why: `node ${name} is down`, remedy: `check that swarmd is running on ${name}` };
@@ -289,7 +352,7 @@ function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
   if (task.specVersion?.index !== service.specVersion?.index) {
     return { why: "a service update replaced it", remedy };
   }
-  return { why: task.status.err || "it is no longer needed", remedy: ps };
+  return { why: task.status.err || "it is no longer needed", ...ps };
 }
 
 function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
@@ -334,7 +397,8 @@ export function explainNode(node: Node): readonly Reason[] {
   }
   const agent = usesGossip(node) ? "Docker" : "swarmd";
   const why = `node ${nodeName(node)} is ${node.status.state}: the status of its tasks may be stale`;
-  return [{ why, remedy: `check that ${agent} is running on it and can reach a manager` }];
+  const doctor = usesGossip(node) ? "" : " ('sudo swarmctl doctor' there)";
+  return [{ why, remedy: `check that ${agent} is running on it and can reach a manager${doctor}` }];
 }
 
 function explainStart(task: Task, { siblings }: TaskFacts): Reason {
@@ -356,15 +420,27 @@ function explainStart(task: Task, { siblings }: TaskFacts): Reason {
   }
   if (status.state === "STARTING" && status.err === "" && isPod(task.spec)) {
     const why = "it is waiting for a pre_start or post_start step, a sidecar or a health check";
-    return { why, remedy: `wait, or run 'swarmctl task logs ${id}' to see the containers' output` };
+    return {
+      why,
+      ...advise(
+        { kind: "task-logs", name: id },
+        (it) => `wait, or run ${it} to see the containers' output`,
+      ),
+    };
   }
   const usual = "the node is pulling its image or starting its container";
   const why = status.err || usual;
   return { why, remedy: `wait, or run 'swarmctl task inspect ${id}' to see its latest status` };
 }
 
-/** Service-wide problems: a paused update blocks task replacement, and a port conflict blocks clients. */
-function explainService({ nodes, nowMs, service, tasks }: TaskFacts): readonly Reason[] {
-  if (service === undefined) return [];
-  return [...explainUpdate(service, tasks, nowMs), ...findPortProblems(service, nodes).values()];
+/** The failure that has paused an update and that update are one reason. */
+function explainFailedUpdate(
+  failure: Task,
+  { history, nowMs, service, tasks }: TaskFacts,
+): Reason | undefined {
+  if (!service || !isPausedByFailure(service) || isHostFailure(failure.status)) return undefined;
+  // The update is explained by its latest failure, which may be another one.
+  const latest = findFailedInUpdate(service, [failure]) && findFailedInUpdate(service, tasks);
+  if (latest?.status.err !== failure.status.err) return undefined;
+  return explainUpdate(service, tasks, nowMs, history)[0];
 }

@@ -17,7 +17,7 @@ import { listRecords, type SwarmState } from "../swarm-state.ts";
 import { type Action, advise, type Remedy } from "../text/action.ts";
 import { nameSome } from "../text/names.ts";
 import { formatPast, toMs } from "../text/time.ts";
-import { adviseAfter, describeEnd, hasExitedEarly } from "./explain-failure.ts";
+import { describeEnd, findRemedy, hasExitedEarly } from "./explain-failure.ts";
 import type { Reason } from "./reason.ts";
 import { phaseOf } from "./task-phase.ts";
 
@@ -46,10 +46,17 @@ export function explainUpdate(
   const end = failed && `failed${describeEnd(failed)}`;
   if (state === "PAUSED") {
     const why = end ? `the new version ${end}` : message || "update paused";
-    return [{ why, ...adviseOnFailure(service, tasks, history) }];
+    const back = adviseOnFailure(service, tasks, chooseRollback(service, history));
+    // The reports quote the log, so only the advice for a known cause is added.
+    const own = failed && findRemedy(failed);
+    const fix =
+      own === undefined || own.action?.kind === "task-logs"
+        ? ""
+        : `; before the next attempt: ${own.remedy}`;
+    return [{ why, ...back, remedy: back.remedy + fix }];
   }
   const next = failed
-    ? { remedy: adviseAfter(failed) }
+    ? findRemedy(failed)
     : advise({ kind: "list-tasks", name }, (run) => `run ${run} to see the tasks of both versions`);
   if (state === "ROLLBACK_PAUSED")
     return [{ why: end ? `the restored version ${end}` : message || "rollback paused", ...next }];
@@ -81,12 +88,11 @@ export function readStackHistory(service: Service, state: SwarmState): readonly 
 }
 
 /** A new version that has started may have migrated its data, so only the user can tell whether a rollback is safe. */
-function adviseOnFailure(
+export function adviseOnFailure(
   service: Service,
   tasks: readonly Task[],
-  history: readonly StackRecord[] | undefined,
+  rollback: Action,
 ): Remedy {
-  const rollback = chooseRollback(service, history);
   const data = listDataMounts(service.spec, true).map(({ source }) => source);
   const newest = tasks.filter((task) => hasCurrentSpec(service, task));
   if (data.length === 0 || (newest.length > 0 && !newest.some(mayHaveRun))) return advise(rollback);

@@ -4,6 +4,15 @@
 export { judgeFloatingIp } from "./detect-floating-ip.ts";
 export { receiverProblemId } from "./detect-receivers.ts";
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
+export {
+  Excerpt,
+  excerptsMax,
+  excerptWaitMsMax,
+  findFailedContainer,
+  findQuotedTask,
+  keepCause,
+  toExcerptRequest,
+} from "./excerpt.ts";
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
 export {
   awaitsChoice,
@@ -15,19 +24,28 @@ export {
 export {
   adviseAfter,
   adviseOnHostData,
+  describeEnd,
   describeLoop,
   type Failures,
   findFailures,
+  findRemedy,
   shortenPortError,
   suggestSetting,
 } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { explainFault } from "./explain-fitness.ts";
+export type { PendingCheck } from "./explain-health-check.ts";
 export { supportsOverlays } from "./explain-networks.ts";
 export { explainNowhere } from "./explain-nowhere.ts";
 export { explainFull, explainOverlaps } from "./explain-subnets.ts";
-export { chooseTask, explainTask, type TaskExplanation, type TaskFacts } from "./explain-task.ts";
-export { adviseOnPause } from "./explain-update.ts";
+export {
+  chooseTask,
+  explainTask,
+  findExplainingTask,
+  type TaskExplanation,
+  type TaskFacts,
+} from "./explain-task.ts";
+export { adviseOnFailure, adviseOnPause, isPausedByFailure } from "./explain-update.ts";
 export { isPending, membershipOf } from "./membership.ts";
 export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
 export { explainUnmoved } from "./node-problem.ts";

@@ -82,6 +82,11 @@ export const wireTexts = {
     return /\btask (\w+)/.exec(message)?.[1];
   },
 
+  /** Returns the task and the reason, if there is one, of an update that a failure has paused or rolled back. */
+  parseUpdateFailure(message: string): readonly (string | undefined)[] | undefined {
+    return / due to failure or early termination of task (\w+)(?:: (.*))?/s.exec(message)?.slice(1);
+  },
+
   /** Returns the sidecar or step that a pod's error blames. */
   parseFailedMember(err: string): string | undefined {
     return /\b(?:sidecar|step) ([\w.-]+): /.exec(err)?.[1];

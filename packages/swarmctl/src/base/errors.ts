@@ -27,11 +27,17 @@ export type ErrorKind = keyof typeof exitCodes;
 export interface ErrorParts extends Remedy {
   readonly what: string;
   readonly why: string;
+  /** Whole printable lines that quote the log of a failed task. */
+  readonly log?: string;
 }
 
 /** Formats `LABEL: WHAT: WHY`, and the remedy below it. The label is `Error`, or the name of a host. */
-export function formatError(label: string, { what, why, remedy }: ErrorParts): string {
-  return formatAdvice({ cause: `${label}: ${what}: ${why}`, remedy });
+export function formatError(label: string, { what, why, remedy, log = "" }: ErrorParts): string {
+  const quoted = log.replace(/^(?=.)/gm, "  ");
+  return formatAdvice({ cause: `${label}: ${what}: ${why}`, remedy }).replace(
+    "\n",
+    () => `\n${quoted}`,
+  );
 }
 
 /** An error whose message is shown to the user unchanged. */

@@ -27,9 +27,10 @@ export function reportError(error: unknown, options: ReportOptions): ErrorReport
   if (known.isSilent) return { text: "", exitCode };
   const background = options.isDebug ? known.background : undefined;
   if (options.isJson) {
-    const { action } = keepAction(known.parts);
-    const content = { kind: known.kind, ...known.parts, action, exitCode, background };
-    return { text: `${JSON.stringify({ error: content })}\n`, exitCode };
+    const { log = "", ...parts } = known.parts;
+    const { action } = keepAction(parts);
+    const content = { kind: known.kind, ...parts, action, exitCode, background };
+    return { text: `${log}${JSON.stringify({ error: content })}\n`, exitCode };
   }
   const parts = preferOwnRemedy(known, options.words);
   const why = background === undefined ? parts.why : `${parts.why} (${background})`;

@@ -1,12 +1,17 @@
 import { listReports } from "@swarmkit/spec/floating-ip";
-import { isPending, type Problem } from "@swarmkit/spec/problems";
+import { excerptsMax, isPending, type Problem } from "@swarmkit/spec/problems";
 import { CliError, CommandExit, exitCodes } from "../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";
-import { detail, formatDetails, reasonDetails } from "../format/details.ts";
+import { detail, formatDetails } from "../format/details.ts";
 import { nameSome, nodeName } from "../format/names.ts";
-import { toPrintable } from "../format/printable.ts";
+import { formatReport } from "../format/task-explanation.ts";
+import type { CommandContext } from "../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../operations/command/define-command.ts";
+import { loadExcerpt } from "../operations/last-log-lines.ts";
 import { listProblems } from "../operations/list-problems.ts";
+
+/** For the effect, the cause and the remedy of a problem. `task why` prints more of the log. */
+const briefLinesMax = 5;
 
 export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
   summary: "Show the swarm's health and problems; exit with 1 if it has any",
@@ -16,7 +21,7 @@ export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
   ],
   flags: reportFlags,
   async run(context, { flags }) {
-    const { client, widthMax } = context;
+    const { client } = context;
     const [problems, listed, { services }] = await Promise.all([
       listProblems(context),
       client.call("ListNodes", {}),
@@ -57,14 +62,31 @@ export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
       ),
       ...detail(0, "Problems", String(problems.length || "none")),
     ]);
-    await writeReport(context, flags, report, () =>
-      [summary, ...problems.map((problem) => formatProblem(problem, widthMax))].join("\n"),
+    await writeReport(context, flags, report, async () =>
+      [...(await formatProblems(context, problems)), summary].join("\n"),
     );
     if (problems.length > 0) throw new CommandExit(exitCodes.failed);
   },
 });
 
-function formatProblem({ code, reasons, severity, title }: Problem, widthMax: number): string {
-  const heading = toPrintable(`${severity}: ${title} [${code}]`);
-  return `${heading}\n${formatDetails(reasonDetails("Why", reasons), widthMax)}`;
+/** The applications come first, because the first lines must tell whether they are up. */
+function formatProblems(
+  context: CommandContext,
+  problems: readonly Problem[],
+): Promise<readonly string[]> {
+  const sorted = problems.toSorted((left, right) => rank(left) - rank(right));
+  const quoting = sorted.filter(({ taskId }) => taskId !== "").slice(0, excerptsMax);
+  return Promise.all(
+    sorted.map(async (problem) => {
+      const { code, reasons, severity, taskId, title } = problem;
+      const log = quoting.includes(problem) ? await loadExcerpt(context, taskId) : [];
+      const heading = `${severity}: ${title} [${code}]`;
+      return formatReport({ heading, reasons, log }, context.widthMax, briefLinesMax);
+    }),
+  );
+}
+
+function rank({ codes, kind, severity }: Problem): number {
+  if (codes.includes("service-down")) return 0;
+  return (severity === "error" ? 1 : 3) + Number(kind !== "service" && kind !== "release");
 }

@@ -12,6 +12,7 @@ import { describeTaskProblem } from "./task-event.ts";
 
 export interface Counts {
   readonly ready: number;
+  readonly outdated: number;
   readonly wanted: number | undefined;
   readonly pending: readonly Task[];
 }
@@ -19,8 +20,10 @@ export interface Counts {
 /** Formats a line such as `web: 3/5 tasks running`. */
 export function formatCounts(service: Service, counts: Counts): string {
   const { spec, jobStatus } = service;
-  const { ready, wanted = ready + counts.pending.length } = counts;
-  const running = findHoldReason(service) === undefined ? "running" : "running the new version";
+  const { outdated, ready, wanted = ready + counts.pending.length } = counts;
+  const unheld =
+    outdated === 0 ? "running" : `updated, ${outdated} still running the previous version`;
+  const running = findHoldReason(service) === undefined ? unheld : "running the new version";
   const verb = jobStatus === undefined ? running : "completed";
   return `${toPrintable(spec.annotations.name)}: ${ready}/${wanted} tasks ${verb}`;
 }

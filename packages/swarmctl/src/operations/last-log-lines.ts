@@ -1,105 +1,116 @@
-// Shows the end of a failed task's log, next to the error that reports it.
+// Reads the end of a failed task's log for a report. A log that cannot be read never makes the report fail.
 
 import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
+import { withContainer } from "@swarmkit/spec/pods";
 import {
-  containerOfLine,
-  listMembers,
-  listPodContainers,
-  withContainer,
-} from "@swarmkit/spec/pods";
+  Excerpt,
+  excerptWaitMsMax,
+  findFailedContainer,
+  findQuotedTask,
+  placeOf,
+  toExcerptRequest,
+} from "@swarmkit/spec/problems";
 import { runRecords } from "@swarmkit/spec/releases";
-import { wireTexts } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
 import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import { newestFirst } from "../format/time.ts";
+import { hasUserRole } from "./caller-rights.ts";
 import type { CommandContext } from "./command/context.ts";
 
-const logLinesMax = 10;
-const logLineLengthMax = 500;
-/** The node of a failed task may be unreachable, and the error must not wait for it. */
-const logTimeoutMs = 3000;
-
-/** Shows the log of the service's latest pre-deploy hook. */
-export async function showHookLog(context: CommandContext, serviceId: string): Promise<void> {
+/** Returns the failed task of the service's latest pre-deploy hook. */
+export async function findHookTask(
+  context: CommandContext,
+  serviceId: string,
+): Promise<Task | undefined> {
   const run = (await listRecordsOf(context.client, runRecords, serviceId)).at(-1);
-  if (run !== undefined) await showRunLog(context, run.record.serviceId);
+  return run && (await findRunTask(context, run.record.serviceId));
 }
 
-/** Shows the log of the job's newest task that has not completed. */
 export async function showRunLog(context: CommandContext, jobId: string): Promise<void> {
-  const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds: [jobId] } });
-  const [task] = tasks
-    .filter(({ nodeId, status }) => nodeId !== "" && status.state !== "COMPLETE")
-    .sort(newestFirst);
+  const task = await findRunTask(context, jobId);
   if (task !== undefined) await showLastLines(context, task);
 }
 
-/** Returns the end of the task's log, with its secrets and environment values masked. */
-export async function loadLastLines(
-  context: CommandContext,
-  task: Task,
-): Promise<readonly string[]> {
-  const lines = (await readLastOutput(context, task)).split(/\r?\n/).filter((line) => line !== "");
-  if (lines.length === 0) return [];
-  const masked = await mask(context, task, lines.slice(-logLinesMax).map(truncate).join("\n"));
-  return masked.split("\n");
+/** Returns the job's newest task that has not completed. */
+async function findRunTask({ client }: CommandContext, jobId: string): Promise<Task | undefined> {
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [jobId] } });
+  return tasks
+    .filter(({ nodeId, status }) => nodeId !== "" && status.state !== "COMPLETE")
+    .sort(newestFirst)[0];
 }
 
 export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
-  const shown = (await loadLastLines(context, task)).map((line) => `  ${line}`);
-  if (shown.length === 0) return;
+  context.tell(await quoteLastLines(context, task));
+}
+
+/** Returns the lines below a heading, for the error of a command. Empty if there are none. */
+export async function quoteLastLines(context: CommandContext, task: Task): Promise<string> {
+  const shown = (await loadLastLines(context, task, "allowed")).map((line) => `  ${line}`);
   const name = withContainer(task.serviceAnnotations.name, findFailedContainer(task));
-  const heading = `Last log lines of ${name} (task ${task.id}):`;
-  context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
+  const heading = toPrintable(`Last log lines of ${name} (task ${task.id}):`);
+  return shown.length === 0 ? "" : `${[heading, ...shown].join("\n")}\n`;
 }
 
-/** A pod's error names the sidecar or step that failed. A hook has no log, but its container has. */
-function findFailedContainer({ spec, status: { err } }: Task): string {
-  const name = wireTexts.parseFailedMember(err);
-  const members = listMembers(spec);
-  const fallback = members[0].isSkipped ? listPodContainers(spec).at(-1) : undefined;
-  const failed = members.find((one) => one.name === name) ?? fallback ?? members[0];
-  return failed.kind === "POST_START" || failed.kind === "PRE_STOP" ? failed.parent : failed.name;
+/** Returns the lines that explain the task of a problem. */
+export async function loadExcerpt(
+  context: CommandContext,
+  taskId: string,
+): Promise<readonly string[]> {
+  if (taskId === "") return [];
+  const { client, now } = context;
+  const { task } = (await client.call("GetTask", { taskId }).catch(skipFailure)) ?? {};
+  if (task === undefined) return [];
+  const filters = { serviceIds: [task.serviceId] };
+  const listed = findQuotedTask(task, [], now())
+    ? undefined
+    : await client.call("ListTasks", { filters }).catch(skipFailure);
+  const siblings = listed?.tasks.filter((other) => placeOf(other) === placeOf(task)) ?? [];
+  const quoted = findQuotedTask(task, siblings, now());
+  return quoted === undefined ? [] : await loadLastLines(context, quoted);
 }
 
-/** The ellipsis lets the manager recognize a value that is cut off. */
-function truncate(line: string): string {
-  if (line.length <= logLineLengthMax) return line;
-  return `${line.slice(0, logLineLengthMax).toWellFormed()}...`;
+/** Returns the end of the task's log, masked and printable. `unmasked` applies to a leader that cannot mask. */
+export async function loadLastLines(
+  context: CommandContext,
+  task: Task,
+  unmasked: "allowed" | "omitted" = "omitted",
+): Promise<readonly string[]> {
+  // The managers do not mask text for a viewer, who could otherwise test guesses of a secret.
+  if (await hasUserRole(context, "viewer")) return [];
+  if (task.nodeId === "" || task.status.state === "REJECTED") return [];
+  const text = await readLastOutput(context, task);
+  if (text === "") return [];
+  const masked = await context.client
+    .call("MaskOutput", { taskId: task.id, text })
+    .catch((error) =>
+      isUnknownCall(error) && unmasked === "allowed" ? { text } : skipFailure(error),
+    );
+  const note = `(omitted, because the task's secrets cannot be masked: run 'swarmctl task logs ${task.id}')`;
+  return (masked?.text ?? note).split("\n").map(toPrintable);
 }
 
-/** The user has not asked for these lines, and the output of a deployment often ends up in a CI log. */
-async function mask({ client }: CommandContext, { id }: Task, text: string): Promise<string> {
-  try {
-    return (await client.call("MaskOutput", { taskId: id, text })).text;
-  } catch (error) {
-    if (isUnknownCall(error)) return text;
-    if (!(error instanceof RpcError || error instanceof CliError)) throw error;
-    return `(omitted, because the task's secrets cannot be masked: run 'swarmctl task logs ${id}')`;
-  }
-}
-
-/** Returns the logs that arrive before the timeout. A rejected task has none, and some log drivers cannot be read. */
+/** Returns the logs that arrive before the timeout. Some log drivers cannot be read. */
 async function readLastOutput({ client, now, pause }: CommandContext, task: Task): Promise<string> {
-  const container = findFailedContainer(task);
-  const request = { selector: { taskIds: [task.id] }, options: { tail: -1 - logLinesMax } };
-  const stream = new TimedIterator(client.subscribeLogs(request), pause);
-  const deadlineMs = now() + logTimeoutMs;
-  const pieces: Uint8Array[] = [];
+  const decoder = new TextDecoder();
+  const excerpt = new Excerpt(task, (bytes) => decoder.decode(bytes, { stream: true }));
+  const stream = new TimedIterator(client.subscribeLogs(toExcerptRequest(task)), pause);
+  const deadlineMs = now() + excerptWaitMsMax;
   try {
     while (now() < deadlineMs) {
-      const next = await stream.next(deadlineMs - now());
+      const next = await stream.next(deadlineMs - now()).catch(skipFailure);
       if (next === undefined || next.done === true) break;
-      for (const line of next.value.messages)
-        if (containerOfLine(line) === container) pieces.push(line.data);
+      excerpt.add(next.value.messages);
     }
-  } catch (error) {
-    if (!(error instanceof RpcError || error instanceof CliError)) throw error;
   } finally {
     stream.close();
   }
-  return Buffer.concat(pieces).toString();
+  return excerpt.text;
+}
+
+export function skipFailure(error: unknown): undefined {
+  if (!(error instanceof RpcError || error instanceof CliError)) throw error;
+  return undefined;
 }

@@ -32,6 +32,8 @@ export interface Explanation {
   /** A sentence, such as "Task web.2 is waiting for a node". */
   readonly title: string;
   readonly reasons: readonly Reason[];
+  /** The task whose log belongs to the explanation. */
+  readonly quotedId?: string | undefined;
 }
 
 export interface JobSummary {

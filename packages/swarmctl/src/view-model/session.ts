@@ -7,6 +7,8 @@ export interface Failure extends Reason {
   readonly what: string;
   /** What a command has printed before it failed. */
   readonly output?: string;
+  /** The last log lines of the task that has failed. */
+  readonly log?: string;
 }
 
 export type Outcome<Value> =

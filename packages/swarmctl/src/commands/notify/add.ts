@@ -14,6 +14,7 @@ interface AddFlags {
   readonly delay: Duration;
   readonly interval: Duration;
   readonly deployments: boolean;
+  readonly logLines: boolean;
   readonly swarmName: string;
 }
 
@@ -31,6 +32,7 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
     delay: durationFlag("how long a problem must last before it is reported (default 30s)"),
     interval: durationFlag("time between the requests of a heartbeat (default 1m)"),
     deployments: toggle("also report the outcome of each stack deployment and rollback"),
+    logLines: toggle("also send the last log lines of a failed task, with its secrets masked"),
     swarmName: textFlag("name", "what messages call the swarm (default its ID)"),
   },
   async run(context, { flags, names: [name] }) {
@@ -39,6 +41,7 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
       deployments = false,
       format = "json",
       interval,
+      logLines = false,
       swarmName = "",
       urlFile = "-",
     } = flags;
@@ -53,12 +56,17 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
     const url = (decodeText(bytes) ?? new TextDecoder().decode(bytes)).trim();
     const { nodes } = await context.client.call("ListNodes", {});
     await context.client
-      .call("AddReceiver", { name, format, url, delay, interval, deployments, swarmName })
+      .call("AddReceiver", { name, format, url, delay, interval, deployments, logLines, swarmName })
       .catch(withOwnRemedy("notify add", "notifications"));
     context.write(`${name}\n`);
     // An older leader's response lacks these findings.
     printFindings(context, judgeFirstUse(nodes, "notifications"));
     if (deployments || swarmName) printFindings(context, judgeFirstUse(nodes, "receiver-options"));
+    const listed = logLines ? await context.client.call("ListReceivers", {}) : undefined;
+    if (listed?.receivers.some((receiver) => receiver.name === name && !receiver.logLines))
+      context.tell(
+        "Warning: the leader ignores --log-lines; upgrade the managers, and add the receiver again\n",
+      );
     context.tell(`To check the receiver: swarmctl notify test ${name}\n`);
   },
 });

@@ -115,6 +115,7 @@ test("after a rollback, a slot means its running task, and why reports the failu
       {
         why: "the last update of web was rolled back 40 seconds ago: the new version failed with exit code 3",
         remedy: "run 'swarmctl task logs newer' to see the logs",
+        action: { kind: "task-logs", name: "newer" },
       },
     ]);
   }

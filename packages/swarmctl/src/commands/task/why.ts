@@ -4,9 +4,12 @@ import { adviseOnPause, chooseTask, latestTask, placeName } from "@swarmkit/spec
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
-import { formatExplanation } from "../../format/task-explanation.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { formatReport } from "../../format/task-explanation.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNamedService, findTask } from "../../operations/find-object.ts";
+import { loadLastLines, skipFailure } from "../../operations/last-log-lines.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 
 export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
@@ -25,16 +28,34 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
     const { nodes, service } = facts;
     const task = asked ?? chooseTask(facts);
     if (task === undefined) throw noTasks(wanted, service, nodes);
-    const explanation = await loadExplanation(context, task, facts);
+    const { explanation, quoted } = await loadExplanation(context, task, facts);
     const name = placeName(
       task,
       task.slot === 0 && service !== undefined && isGlobal(service.spec),
     );
-    await writeReport(context, flags, explanation, () =>
-      formatExplanation(name, explanation, context.widthMax),
-    );
+    await writeReport(context, flags, explanation, async () => {
+      const { reasons, summary } = explanation;
+      const [effect, log] = await Promise.all([
+        named === undefined ? "" : loadEffect(context, named),
+        quoted === undefined ? [] : loadLastLines(context, quoted),
+      ]);
+      return (
+        effect +
+        formatReport({ heading: `Task ${name} ${summary}`, reasons, log }, context.widthMax)
+      );
+    });
   },
 });
+
+/** Returns the line with which `status` reports the service, if it does. */
+async function loadEffect({ client }: CommandContext, { id }: Service): Promise<string> {
+  const listed = await client.call("ListProblems", {}).catch(skipFailure);
+  const title = ["down", "service", "release"]
+    .map((kind) => listed?.problems.find((problem) => problem.id === `${kind}/${id}`)?.title)
+    .find(Boolean);
+  // The title of a job's problem repeats the task's summary.
+  return title === undefined || title.startsWith("Task ") ? "" : `${toPrintable(title)}\n`;
+}
 
 function noTasks(name: string, service: Service | undefined, nodes: readonly Node[]): CliError {
   const constraints = service?.spec.task.placement?.constraints ?? [];

@@ -15,6 +15,8 @@ import type { ServiceView } from "./service-view.ts";
 export interface Instances {
   /** Instances whose task is running with the current spec, or has completed as intended. */
   readonly ready: number;
+  /** Tasks of an earlier spec that are still serving. */
+  readonly outdated: number;
   /** The desired number of instances. Undefined for global modes. */
   readonly wanted: number | undefined;
   /** The newest task of each instance that is not ready yet. */
@@ -38,7 +40,14 @@ export function countInstances(view: ServiceView, service: Service): Instances {
     found[judgePlace(view, service, tasks, newest)].push(newest);
   }
   const { ready, pending, failed } = found;
-  return { ready: ready.length, wanted: countWanted(service), pending, failed };
+  const outdated = current.filter(
+    (task) =>
+      isWanted(task) &&
+      isAvailable(task.status) &&
+      !view.isUpToDate(task) &&
+      !view.findDownNode(task),
+  ).length;
+  return { ready: ready.length, outdated, wanted: countWanted(service), pending, failed };
 }
 
 function judgePlace(

@@ -3,6 +3,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isOfThisRun, isWanted, restartDelay } from "@swarmkit/spec";
 import { monitorMs } from "@swarmkit/spec/deployments";
+import { shortenPortError } from "@swarmkit/spec/problems";
 import { toMs } from "../../format/time.ts";
 import { findPrevious } from "./count-instances.ts";
 import type { Verdict } from "./judge.ts";
@@ -120,8 +121,12 @@ export class CrashWatch {
 
   #toCrashLoop({ count }: Streak): Verdict {
     const { err, state } = this.#lastCrash?.status ?? {};
-    const last = state === "COMPLETE" ? "exit code 0, followed by a restart" : err || state;
-    return { kind: "crash-loop", why: `its task has stopped at least ${count} times (${last})` };
+    const last =
+      state === "COMPLETE"
+        ? "exit code 0, followed by a restart"
+        : shortenPortError(err ?? "") || state;
+    const why = `its task has stopped at least ${count} times (${last})`;
+    return { kind: "crash-loop", why, task: this.#lastCrash };
   }
 }
 

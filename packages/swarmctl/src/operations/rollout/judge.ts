@@ -2,10 +2,11 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import { isTerminal, isWanted } from "@swarmkit/spec";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { describeEnd } from "@swarmkit/spec/problems";
 import {
   awaitsHook,
   findHoldReason,
@@ -23,18 +24,18 @@ export type Verdict =
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
   | { readonly kind: "stop-refused" | "database-unmounted"; readonly task: Task }
-  | {
-      readonly kind: "paused";
-      readonly why: string;
-      readonly wayBack: WayBack;
-      readonly hold?: HoldReason;
-    }
-  | {
+  | (Cause & { readonly kind: "paused"; readonly wayBack: WayBack; readonly hold?: HoldReason })
+  | (Cause & {
       readonly kind: "rolled-back" | "failed" | "crash-loop" | "stranded" | "unhealthy";
-      readonly why: string;
       /** Replaces the usual one for a stranded task. */
       readonly remedy?: string;
-    };
+    });
+
+export interface Cause {
+  readonly why: string;
+  /** The task that has failed. */
+  readonly task?: Task | undefined;
+}
 
 /** What a rollback would restore. */
 export type WayBack =
@@ -54,7 +55,7 @@ export interface Situation {
   /** When a task was last seen to start running. Undefined if none was. */
   readonly lastStartMs: number | undefined;
   /** The reason for an automatic rollback. Undefined for a requested rollback. */
-  readonly rolledBackWhy: string | undefined;
+  readonly rolledBackWhy: Cause | undefined;
   /** The user has only scaled the service, which does not wait for a hook. */
   readonly isScaling?: boolean | undefined;
 }
@@ -72,17 +73,21 @@ export function judge(situation: Situation): Verdict {
   if (hold === "staged") return { kind: "done" };
   if (hold === "promotion") return judgeCanaries(situation, service);
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const why = explain(view, message);
-    return { kind: "paused", why, wayBack: findWayBack(service), ...(hold && { hold }) };
+    return {
+      kind: "paused",
+      ...explain(view, message),
+      wayBack: findWayBack(service),
+      ...(hold && { hold }),
+    };
   }
   if (state === "UPDATING" || state === "ROLLBACK_STARTED") return { kind: "under-way" };
   if (state === "ROLLBACK_COMPLETED" && rolledBackWhy !== undefined) {
-    return { kind: "rolled-back", why: rolledBackWhy };
+    return { kind: "rolled-back", ...rolledBackWhy };
   }
   if (!isSettled(instances)) return { kind: "under-way" };
   const [failed] = instances.failed;
   if (failed !== undefined)
-    return { kind: "failed", why: explainFailures(instances.failed, failed) };
+    return { kind: "failed", why: explainFailures(instances.failed, failed), task: failed };
   // A global service has no tasks until the orchestrator processes it, or if no node is eligible.
   const isEmpty = instances.wanted === undefined && instances.ready === 0;
   // The manager monitors the tasks of an update, but not those of a new service.
@@ -140,11 +145,24 @@ function findWayBack(service: Service): WayBack {
   return { kind: "to-before", image: previousSpec?.task.container?.image };
 }
 
-/** Combines the manager's message about a failed update with the error of the task that caused it. */
-export function explain(view: ServiceView, message: string): string {
-  const id = wireTexts.parseFailedTask(message);
-  const why = id === undefined ? "" : (view.findTask(id)?.status.err ?? "");
-  return why === "" || message.includes(why) ? message : `${message} (${why})`;
+/** Returns the cause in the manager's message about a failed update, with the error of the task that it blames. */
+export function explain(view: ServiceView, message: string): Cause {
+  const task = view.findTask(wireTexts.parseFailedTask(message) ?? "");
+  const [id, reason] = wireTexts.parseUpdateFailure(message) ?? [];
+  const err = task?.status.err ?? "";
+  if (id === undefined) {
+    const cause = message
+      .replace(/^update paused (?:because )?/, "")
+      .replace(/^by the user/, "a user has paused it");
+    return { why: err === "" || cause.includes(err) ? cause : `${cause} (${err})`, task };
+  }
+  const end = reason
+    ? `: ${reason}`
+    : task && isTerminal(task.status.state)
+      ? describeEnd(task)
+      : " or exited early";
+  const quoted = reason && err !== "" && !reason.includes(err) ? ` (${err})` : "";
+  return { why: `task ${id} failed${end}${quoted}`, task };
 }
 
 function isSettled({ ready, wanted, pending, failed }: Instances): boolean {

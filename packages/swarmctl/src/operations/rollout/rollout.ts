@@ -7,7 +7,7 @@ import type { NamesById } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { describeTaskEvent, type TaskEvent } from "../../format/task-event.ts";
 import { countInstances, type Instances } from "./count-instances.ts";
-import { explain, judge, type Verdict } from "./judge.ts";
+import { type Cause, explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
 import { judgeStops, listUnconfirmedStops } from "./stopping-tasks.ts";
 import { describeDownNode, StrandedTasks } from "./stranded-tasks.ts";
@@ -45,7 +45,7 @@ export class Rollout {
   readonly #stranded = new StrandedTasks();
   #running: ReadonlySet<string> = new Set();
   #lastStartMs: number | undefined;
-  #rolledBackWhy: string | undefined;
+  #rolledBackWhy: Cause | undefined;
 
   constructor(options: RolloutOptions) {
     this.#options = options;

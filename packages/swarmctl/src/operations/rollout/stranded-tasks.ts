@@ -73,7 +73,12 @@ export class StrandedTasks {
       const deadlineMs = known.get(task.id) ?? nowMs + delayMs + graceMs;
       const why = `${placeName(task, isByNode)} ${obstacle ?? `stays unhealthy (${task.status.err})`}`;
       if (nowMs >= deadlineMs || awaitsChoice(task))
-        return { kind: obstacle ? "stranded" : "unhealthy", why, ...(remedy && { remedy }) };
+        return {
+          kind: obstacle ? "stranded" : "unhealthy",
+          why,
+          ...(remedy && { remedy }),
+          ...(!obstacle && { task }),
+        };
       deadlines.set(task.id, deadlineMs);
       if (obstacle) this.obstacle ??= why;
       checkAtMs = Math.min(checkAtMs, deadlineMs);

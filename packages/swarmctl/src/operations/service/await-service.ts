@@ -5,9 +5,7 @@ import { isGateway } from "@swarmkit/spec/gateway";
 import { adviseAfter, shortenPortError } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../command/context.ts";
-import { showHookLog, showLastLines } from "../last-log-lines.ts";
-import { hasHookFailed } from "../rollout/judge.ts";
-import { endOf, explainInterruptedWait } from "./rollout-errors.ts";
+import { explainEnd, explainInterruptedWait } from "./rollout-errors.ts";
 import { ServicesWatch } from "./services-watch.ts";
 
 export interface Awaited {
@@ -54,13 +52,7 @@ export async function awaitServices(
         remedy: adviseAfter(watched.lastCrash),
       });
     }
-    if (hasHookFailed(verdict)) await showHookLog(context, watched.id);
-    else if (verdict.kind === "failed" && watched.view?.service?.jobStatus !== undefined) {
-      // The error quotes this task.
-      const task = watched.progress.instances?.failed[0];
-      if (task !== undefined) await showLastLines(context, task);
-    }
-    throw endOf(verdict, watched.name, context.timeoutMs, { tasks: watched.view?.tasks });
+    throw await explainEnd(context, failure, context.timeoutMs);
   } catch (error) {
     throw explainInterruptedWait(error, names[0]);
   }

@@ -1,15 +1,20 @@
 // Errors for a service that did not converge.
 
-import type { Task } from "@swarmkit/proto/types";
-import { toDuration } from "@swarmkit/spec";
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isWanted, toDuration } from "@swarmkit/spec";
 import { formatDuration } from "@swarmkit/spec/parse";
-import { adviseOnHostData, suggestSetting } from "@swarmkit/spec/problems";
+import { adviseOnFailure, adviseOnHostData, suggestSetting } from "@swarmkit/spec/problems";
 import { findHookObstacle } from "@swarmkit/spec/releases";
+import type { Action, Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
-import type { Verdict } from "../rollout/judge.ts";
+import type { CommandContext } from "../command/context.ts";
+import { findHookTask, quoteLastLines } from "../last-log-lines.ts";
+import { describeEffect } from "../rollout/describe-effect.ts";
+import { hasHookFailed, type Verdict } from "../rollout/judge.ts";
 import { toRefusedStopError, toUnmountedError } from "../rollout/stopping-tasks.ts";
+import type { WatchFailure } from "./services-watch.ts";
 
 interface Advice {
   /** How the user can change the service. */
@@ -19,6 +24,31 @@ interface Advice {
   readonly lastCrash?: Task | undefined;
   /** The verdict may quote the error of one of these. */
   readonly tasks?: readonly Task[] | undefined;
+  /** Completes "service NAME …". */
+  readonly effect?: string | undefined;
+  readonly service?: Service | undefined;
+}
+
+/** Like `endOf`, with the effect on the service's users and the last log lines of the task that has failed. */
+export async function explainEnd(
+  context: CommandContext,
+  { verdict, watched }: WatchFailure,
+  timeoutMs: number | undefined,
+  advice: Pick<Advice, "stack" | "update"> = {},
+): Promise<CliError> {
+  const { id, lastCrash, name, view } = watched;
+  const effect = view && describeEffect(view, verdict, context.now());
+  const error = endOf(verdict, name, timeoutMs, {
+    ...advice,
+    effect,
+    lastCrash,
+    service: view?.service,
+    tasks: view?.tasks,
+  });
+  const blamed = ("why" in verdict ? verdict.task : undefined) ?? lastCrash;
+  const task = hasHookFailed(verdict) ? await findHookTask(context, id) : blamed;
+  const log = task === undefined ? "" : await quoteLastLines(context, task);
+  return log === "" ? error : new CliError(error.kind, { ...error.parts, log });
 }
 
 /** Builds the error for a failed wait. */
@@ -26,13 +56,14 @@ export function endOf(
   verdict: Exclude<Verdict, { kind: "done" }>,
   name: string,
   timeoutMs: number | undefined,
-  { update = `'swarmctl service update ${name}'`, stack, lastCrash, tasks = [] }: Advice = {},
+  advice: Advice = {},
 ): CliError {
-  const stackWays =
-    stack === undefined
-      ? []
-      : [`run 'swarmctl stack rollback ${stack}' to return to the last good deployment`];
-  const orBack = (remedy: string): string => [remedy, ...stackWays].join(", or ");
+  const { effect, lastCrash, stack, tasks = [] } = advice;
+  const isBlocked = tasks.some(
+    (it) => isWanted(it) && it.status.state === "PENDING" && it.status.err !== "",
+  );
+  const subject = `service ${name}${effect && ("why" in verdict || (isBlocked && verdict.kind === "under-way")) ? ` ${effect}, and` : ""}`;
+  const orBack = (remedy: string): string => [remedy, ...describeStackWay(stack)].join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   const setting = lastCrash && suggestSetting(lastCrash);
   const quoted = "why" in verdict ? verdict.why : "";
@@ -45,31 +76,38 @@ export function endOf(
     return `${onHost}; then repeat this command${orFix}`;
   };
   const error = (kind: ErrorKind, outcome: string, why: string, remedy: string): CliError =>
-    new CliError(kind, { what: `service ${name} ${outcome}`, why, remedy: advise(remedy) });
+    new CliError(kind, { what: `${subject} ${outcome}`, why, remedy: advise(remedy) });
   switch (verdict.kind) {
     case "under-way": {
       const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
-      return error("timeout", "has not converged", why, see);
+      const explain = `run 'swarmctl task why ${name}' to see what it is waiting for`;
+      return error("timeout", "has not converged", why, isBlocked ? explain : see);
     }
     case "removed": {
       const why = "another client removed it while this command was waiting";
       return error("conflict", "was removed", why, "create it again if you still need it");
     }
     case "paused": {
-      const ways = [
-        describeWayOn(verdict, name, update),
-        ...(stack ? [] : describeWayBack(verdict, name)),
-      ];
-      const remedy = advise(orBack(ways.join(", or ")));
-      const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
-      return new CliError("not-converged", parts);
+      const what = effect
+        ? `${subject} its update is paused`
+        : `the update of ${subject} is paused`;
+      const { remedy, action } = adviseOnPaused(verdict, name, advice);
+      const first = action && advise(remedy) === remedy ? { action } : {};
+      return new CliError("not-converged", {
+        what,
+        why: verdict.why,
+        remedy: advise(remedy),
+        ...first,
+      });
     }
     case "stop-refused":
       return toRefusedStopError(verdict.task);
     case "database-unmounted":
       return toUnmountedError(verdict.task);
-    case "failed":
-      return error("not-converged", "failed", verdict.why, orBack(see));
+    case "failed": {
+      const what = `service ${name} ${effect ?? "failed"}`;
+      return new CliError("not-converged", { what, why: verdict.why, remedy: advise(orBack(see)) });
+    }
     case "stranded": {
       const remedy = `the task starts when its node is back; run 'swarmctl task why ${name}' for other options`;
       return error(
@@ -86,14 +124,18 @@ export function endOf(
     }
     case "crash-loop": {
       const fix = setting ? "then deploy again" : "fix the cause and deploy again";
-      const remedy = `${orBack(fix)}; run 'swarmctl service logs ${name}' for details`;
       const outcome =
         lastCrash?.status.state === "COMPLETE" ? "keeps rerunning its command" : "keeps crashing";
-      return error("not-converged", outcome, verdict.why, remedy);
+      return error("not-converged", outcome, verdict.why, orBack(fix));
     }
     case "rolled-back": {
-      const fix = "it is running its previous configuration; fix the cause, then repeat the update";
-      return error("rolled-back", "was rolled back", verdict.why, orBack(fix));
+      const fix = "fix the cause, then repeat the update";
+      return error(
+        "rolled-back",
+        `${effect ? "its update " : ""}was rolled back`,
+        verdict.why,
+        orBack(fix),
+      );
     }
   }
 }
@@ -101,6 +143,29 @@ export function endOf(
 /** Formats a timeout without trailing zero units: `5m` rather than `5m0s`. */
 function formatTimeout(timeoutMs: number): string {
   return formatDuration(toDuration(timeoutMs)).replace(/(?<=h)0m0s$|(?<=m)0s$/, "");
+}
+
+/** After a task's failure, the rollback is the quickest way to a working service, unless the data may have been migrated. */
+function adviseOnPaused(
+  verdict: Extract<Verdict, { kind: "paused" }>,
+  name: string,
+  { service, stack, tasks = [], update = `'swarmctl service update ${name}'` }: Advice,
+): Remedy {
+  const back = stack ? describeStackWay(stack) : describeWayBack(verdict, name);
+  const on = describeWayOn(verdict, name, update);
+  if (service === undefined || verdict.hold !== undefined || verdict.wayBack.kind !== "to-before")
+    return { remedy: [on, ...back].join(", or ") };
+  const rollback: Action = stack
+    ? { kind: "rollback-stack", name: stack }
+    : { kind: "rollback", name };
+  const own = adviseOnFailure(service, tasks, rollback);
+  return own.action === undefined ? own : { remedy: [...back, on].join(", or "), action: rollback };
+}
+
+function describeStackWay(stack: string | undefined): readonly string[] {
+  return stack
+    ? [`run 'swarmctl stack rollback ${stack}' to return to the last good deployment`]
+    : [];
 }
 
 function describeWayOn(
@@ -119,7 +184,7 @@ function describeWayBack(
   { wayBack }: Extract<Verdict, { kind: "paused" }>,
   name: string,
 ): readonly string[] {
-  const rollback = `'swarmctl service rollback ${name}'`;
+  const rollback = `run 'swarmctl service rollback ${name}'`;
   if (wayBack.kind === "none") return [];
   if (wayBack.kind === "once-more") return [`${rollback} to retry the rollback`];
   const { image = "" } = wayBack;

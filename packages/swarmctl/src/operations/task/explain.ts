@@ -1,17 +1,22 @@
-import { findRecord } from "@swarmkit/proto/records";
+import { findRecord, listRecordsOf } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
 import {
   explainTask,
+  findExplainingTask,
   hasLostData,
+  isPausedByFailure,
   listCreatedVolumes,
   placeOf,
   type TaskExplanation,
   type TaskFacts,
 } from "@swarmkit/spec/problems";
+import { stackRecords } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../command/context.ts";
 import { loadBrokenRules } from "../service/load-broken-rules.ts";
+import { loadPendingCheck } from "./load-pending-check.ts";
 
 type ServiceFacts = Omit<TaskFacts, "siblings">;
 
@@ -27,14 +32,19 @@ export async function loadFacts(
     context.client.call("ListNodes", {}),
   ]);
   const brokenRules = service && (await loadBrokenRules(context, service));
-  return { service, nodes, tasks, brokenRules, nowMs: context.nowMs };
+  const stack = service && isPausedByFailure(service) ? stackOf(service) : undefined;
+  const revisions =
+    stack === undefined ? [] : await listRecordsOf(context.client, stackRecords, stack);
+  const history = revisions.map(({ record }) => record);
+  return { service, nodes, tasks, brokenRules, history, nowMs: context.nowMs };
 }
 
+/** `quoted` is the task whose log belongs to the explanation. */
 export async function loadExplanation(
   context: CommandContext,
   task: Task,
   facts: ServiceFacts,
-): Promise<TaskExplanation> {
+): Promise<{ readonly explanation: TaskExplanation; readonly quoted: Task | undefined }> {
   const siblings = facts.tasks.filter((other) => placeOf(other) === placeOf(task));
   const isMoving = siblings.some((other) => moveMarkerOf(other) !== undefined);
   const key = slotKey(task.serviceAnnotations.name, task.slot);
@@ -44,7 +54,9 @@ export async function loadExplanation(
   const backup = mayLackData
     ? await findRecord(context.client, statusRecords, task.serviceAnnotations.name)
     : undefined;
-  return explainTask(task, { ...facts, siblings, move: move?.record, backup: backup?.record });
+  const pendingCheck = await loadPendingCheck(context, task);
+  const all = { ...facts, siblings, move: move?.record, backup: backup?.record, pendingCheck };
+  return { explanation: explainTask(task, all), quoted: findExplainingTask(task, all) };
 }
 
 /** Returns undefined for a removed service, whose tasks can briefly outlive it. */

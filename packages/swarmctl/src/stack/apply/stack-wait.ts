@@ -1,13 +1,11 @@
-// Waits for all services of a deployment, changed or not, and shows the last log lines of a failed task.
+// Waits for all services of a deployment, changed or not.
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { showHookLog, showLastLines } from "../../operations/last-log-lines.ts";
-import { hasHookFailed } from "../../operations/rollout/judge.ts";
-import { endOf, explainInterruptedWait } from "../../operations/service/rollout-errors.ts";
+import { explainEnd, explainInterruptedWait } from "../../operations/service/rollout-errors.ts";
 import { ServicesWatch, type WatchFailure } from "../../operations/service/services-watch.ts";
 import { nameOf } from "../present.ts";
 
@@ -69,21 +67,15 @@ export class StackWait {
     for (;;) {
       const failure = await this.#findFailure(names);
       if (failure === undefined) return;
-      const { name, lastCrash } = failure.watched;
+      const { name } = failure.watched;
       // Otherwise nothing points to a deployment as the cause, and a rollback could undo a good one.
       const isUpdateSuspect =
         this.#hasWritten || ["paused", "rolled-back"].includes(failure.verdict.kind);
-      const error = endOf(failure.verdict, name, this.#timeoutMs, {
+      const error = await explainEnd(this.#context, failure, this.#timeoutMs, {
         update: "'swarmctl stack deploy'",
         stack: isUpdateSuspect ? this.#stack : undefined,
-        lastCrash,
-        tasks: failure.watched.view?.tasks,
       });
-      if (!isTolerated(name) || error.kind !== "not-converged") {
-        if (hasHookFailed(failure.verdict)) await showHookLog(this.#context, failure.watched.id);
-        else if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
-        throw error;
-      }
+      if (!isTolerated(name) || error.kind !== "not-converged") throw error;
       this.#context.tell(`Warning: ${toPrintable(error.message)}\n`);
       this.#forget(name);
     }

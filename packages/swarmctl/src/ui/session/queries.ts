@@ -26,7 +26,7 @@ import { findService, findTask } from "../../operations/find-object.ts";
 import { listReferences } from "../../operations/history/obstacles.ts";
 import { describeRevision, loadServiceHistory } from "../../operations/history/service-history.ts";
 import { loadJobs } from "../../operations/job/load-jobs.ts";
-import { loadLastLines } from "../../operations/last-log-lines.ts";
+import { loadExcerpt } from "../../operations/last-log-lines.ts";
 import { loadLocalVolumes } from "../../operations/local-data/local-volumes.ts";
 import { loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
@@ -93,9 +93,15 @@ export const queries: Handlers = {
   async explain(context, { taskId }) {
     const task = await findTask(context, taskId);
     const facts = await loadFacts(context, task.serviceId);
-    const { reasons, summary } = await loadExplanation(context, task, facts);
+    const { explanation, quoted } = await loadExplanation(context, task, facts);
+    const { reasons, summary } = explanation;
     const node = facts.nodes.find(({ id }) => id === task.nodeId);
-    return { taskId: task.id, title: `Task ${nameTask(task, node)} ${summary}`, reasons };
+    return {
+      taskId: task.id,
+      title: `Task ${nameTask(task, node)} ${summary}`,
+      reasons,
+      quotedId: quoted?.id,
+    };
   },
 
   describe: async (context, reference) => ({ text: await describeObject(context, reference) }),
@@ -162,10 +168,8 @@ export const queries: Handlers = {
     return { names: [...new Set(container?.env.map(variableName))].sort() };
   },
 
-  // The managers do not mask text for a viewer, who could otherwise test guesses of a secret.
   excerpt: async (context, { taskId }, user) => ({
-    lines:
-      user?.role === "viewer" ? [] : await loadLastLines(context, await findTask(context, taskId)),
+    lines: user?.role === "viewer" ? [] : await loadExcerpt(context, taskId),
   }),
 };
 

@@ -175,6 +175,23 @@ test("a tour of the views renders each screen", async () => {
   await expect(screens.join("\n")).toMatchFileSnapshot("../../../testdata/top.txt");
 });
 
+test("a problem has its task's last log lines between the cause and the remedy", async () => {
+  const status = { state: "FAILED", err: "task: non-zero exit (1)" } as const;
+  const session = new FakeSession({
+    ...swarm,
+    services: [aService("db")],
+    tasks: [aTask("db", 1, { status })],
+  });
+  session.answers.excerpt = ({ taskId }) => ({ lines: ["starting", `FATAL: ${taskId}`, "bye"] });
+  const { press, see } = start({ session, rows: 30 });
+  press();
+  expect(await see("FATAL")).toMatch(
+    /Why: .*\n Log: starting\n Log: FATAL: taskdb1\n Log: bye\n Fix: /,
+  );
+  expect(press("3")).toMatch(/Why: .*\n Log: FATAL: taskdb1\n Fix: /);
+  expect(press("w")).toMatch(/Log: starting\n.*\n Log: bye\n Fix: /);
+});
+
 test("the selection follows its object, and keeps its position once the object is gone", () => {
   const { session, press } = start();
   expect(press("5 j")).toContain("> b");

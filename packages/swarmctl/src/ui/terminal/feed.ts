@@ -6,11 +6,18 @@ import type { LogLine, LogRequest, ViewSession } from "../../view-model/session.
 import type { Body } from "../top/body.ts";
 import { noUsage, type TopData, toUsageIndex } from "../top/data.ts";
 import { appendLogs } from "../top/log-body.ts";
-import { logNeed, pageNeed, rankingNeed, totalsNeed, trendNeed } from "../top/needs.ts";
+import {
+  excerptNeed,
+  logNeed,
+  pageNeed,
+  rankingNeed,
+  totalsNeed,
+  trendNeed,
+} from "../top/needs.ts";
 import type { TopState } from "../top/state.ts";
 import { Poll } from "./poll.ts";
 
-/** Rows that only scroll past get no history. */
+/** Rows that only scroll past get no history and no log lines. */
 const scrollPauseMs = 150;
 /** Keeps ages current in an idle swarm. */
 const tickMs = 1000;
@@ -25,6 +32,8 @@ export class Feed {
   readonly #onChange: (isAwaited: boolean) => void;
   readonly #page: Poll<QueryName>;
   readonly #usage: Readonly<Record<"totals" | "ranking" | "trends", Poll<"usage">>>;
+  readonly #excerpt: Poll<"excerpt">;
+  #quotedId = "";
   #data: TopData;
   #log: (LogRequest & { readonly stop: () => void }) | undefined;
 
@@ -49,6 +58,9 @@ export class Feed {
     this.#page = new Poll(session, (outcome, name) =>
       this.#change({ answers: { [name]: outcome } }, this.#data.answers[name] === undefined),
     );
+    this.#excerpt = new Poll(session, (outcome) => {
+      if (outcome.ok) this.#change({ excerpt: { taskId: this.#quotedId, ...outcome.value } });
+    });
     const poll = (part: "totals" | "ranking" | "trends"): Poll<"usage"> =>
       new Poll(session, (outcome) => this.#change({ [part]: toUsageIndex(outcome) }));
     this.#usage = { totals: poll("totals"), ranking: poll("ranking"), trends: poll("trends") };
@@ -85,6 +97,8 @@ export class Feed {
   }
 
   followRows(body: Body): void {
+    this.#quotedId = body.quotedId ?? "";
+    this.#excerpt.set(excerptNeed(body), scrollPauseMs);
     const need = trendNeed(body, this.#data);
     if (this.#usage.trends.set(need, scrollPauseMs) && need === undefined)
       this.#change({ trends: noUsage });
@@ -93,6 +107,7 @@ export class Feed {
   /** Makes the next `followPage` load the page again. */
   forgetPage(): void {
     this.#page.set(undefined);
+    this.#excerpt.set(undefined);
     this.#followLogs(undefined);
   }
 

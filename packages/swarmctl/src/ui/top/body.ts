@@ -14,6 +14,8 @@ export interface Body {
   /** Returns the page after a move by this many rows or lines, which may be infinite. */
   readonly move: (distance: number) => Page;
   readonly target?: Target | undefined;
+  /** The task whose last log lines the page would show. */
+  readonly quotedId?: string | undefined;
   readonly visibleIds?: readonly string[];
   /** The first log line on the screen. */
   readonly firstLine?: LogLine | undefined;

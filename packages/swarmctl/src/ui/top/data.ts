@@ -30,6 +30,8 @@ export interface TopData extends Access {
   readonly trends: UsageIndex;
   /** The result of the current page's query. Empty while it is loading. */
   readonly answers: Answers;
+  /** The last log lines for the explanation on the screen. */
+  readonly excerpt?: { readonly taskId: string; readonly lines: readonly string[] };
   readonly logs: readonly LogLine[];
   readonly logsEnd: Outcome<null> | undefined;
 }
@@ -51,6 +53,10 @@ export function toUsageIndex(outcome: Outcome<GetUsageResponse> | undefined): Us
 
 export function usageOf({ totals, ranking, trends }: TopData, id: string): Usage | undefined {
   return ranking.byId.get(id) ?? totals.byId.get(id) ?? trends.byId.get(id);
+}
+
+export function excerptOf({ excerpt }: TopData, taskId: string | undefined): readonly string[] {
+  return excerpt !== undefined && excerpt.taskId === taskId ? excerpt.lines : [];
 }
 
 export function describeFailure({ what, why, remedy }: Failure): string {

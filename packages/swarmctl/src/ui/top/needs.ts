@@ -64,6 +64,10 @@ export function trendNeed(
   });
 }
 
+export function excerptNeed({ quotedId }: Body): Need<"excerpt"> | undefined {
+  return quotedId ? need("excerpt", { taskId: quotedId }) : undefined;
+}
+
 /** The log stays open behind the help page. */
 export function logNeed({ page, parents }: TopState, { mirror }: TopData): LogRequest | undefined {
   const target = [page, ...parents].find((each) => each.kind === "logs")?.target;

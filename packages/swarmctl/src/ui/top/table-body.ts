@@ -1,7 +1,7 @@
 // A table page: the visible rows, warnings about the data, and details of the selected row.
 import type { ConsoleSize } from "../../view-model/session.ts";
 import type { Body } from "./body.ts";
-import { describeFailure, type TopData } from "./data.ts";
+import { describeFailure, excerptOf, type TopData } from "./data.ts";
 import { clamp, firstRow, type TablePage, type ViewName } from "./state.ts";
 import { layOut } from "./tables/layout.ts";
 import { nodeTable, problemTable, serviceTable, stackTable } from "./tables/live-tables.ts";
@@ -65,6 +65,7 @@ export function tableBody(page: TablePage, data: TopData, size: ConsoleSize): Bo
     pageSize,
     move,
     target: selected && table.target(selected, page),
+    quotedId: selected && data.mirror.problems.rows.get(selected.id)?.taskId,
     visibleIds: visible.map(({ id }) => id),
     sortTitles: shown.filter(({ kind }) => kind !== "chart").map(({ title }) => title),
   };
@@ -99,18 +100,18 @@ function noteOf({ view }: TablePage, { answers, totals, ranking, trends }: TopDa
 function details(
   { view }: TablePage,
   row: Identified | undefined,
-  { mirror }: TopData,
+  data: TopData,
   { columns, rows }: ConsoleSize,
 ): readonly Line[] {
   const { detail } = tables[view];
   if (row === undefined || rows < detailedRowsMin || (detail === undefined && view !== "problems"))
     return [];
-  const problem = mirror.problems.rows.get(row.id);
+  const problem = data.mirror.problems.rows.get(row.id);
+  const height = view === "problems" ? Math.floor(rows / 2) : detailRows;
   const lines = problem
-    ? explanationLines(problem, columns)
+    ? explanationLines(problem, columns, excerptOf(data, problem.taskId), height - 1)
     : (detail?.(row) ?? []).flatMap((text) =>
         text === "" ? [] : wrap(span(text), columns, span(" ")),
       );
-  const height = view === "problems" ? Math.floor(rows / 2) : detailRows;
   return toHeight([[span("─".repeat(columns), "dim")], ...lines], height);
 }

@@ -1,8 +1,9 @@
 // The pages that are scrolling text: help, describe, why and an action's plan.
+import { keepCause } from "@swarmkit/spec/problems";
 import type { Explanation } from "../../view-model/queries.ts";
 import type { ActionPlan, ConsoleSize, Outcome } from "../../view-model/session.ts";
 import type { Body } from "./body.ts";
-import { describeFailure, type TopData } from "./data.ts";
+import { describeFailure, excerptOf, type TopData } from "./data.ts";
 import { filterRows } from "./filter.ts";
 import { clamp, type TextPage } from "./state.ts";
 import { fit, type Line, plainText, span, widthOf, wrap } from "./text.ts";
@@ -56,20 +57,38 @@ export function textBody(page: TextPage, data: TopData, { columns, rows }: Conso
     pageSize: rows,
     move: (distance) => ({ ...page, offset: clamp(offset + distance, all.length - rows) }),
     target: "target" in page ? page.target : undefined,
+    quotedId: findQuotedId(page, data),
   };
 }
 
-export function explanationLines({ title, reasons }: Explanation, width: number): readonly Line[] {
-  return [
-    ...wrap(span(title, "strong"), width, margin),
-    ...reasons.flatMap(({ why, remedy }) => [
-      ...wrap(span(why), width, span(" Why: ", "warning")),
-      ...(remedy === "" ? [] : wrap(span(remedy), width, span(" Fix: ", "good"))),
-    ]),
-  ];
+/** The log is shortened, so that the first remedy is within `rows` lines. */
+export function explanationLines(
+  { title, reasons }: Explanation,
+  width: number,
+  log: readonly string[],
+  rows: number = Infinity,
+): readonly Line[] {
+  const [why = [], fix = [], ...rest] = reasons.flatMap(({ why, remedy }) => [
+    wrap(span(why), width, span(" Why: ", "warning")),
+    remedy === "" ? [] : wrap(span(remedy), width, span(" Fix: ", "good")),
+  ]);
+  const heading = wrap(span(title, "strong"), width, margin);
+  const room = Math.max(1, rows - heading.length - why.length - fix.length);
+  const label = span(" Log: ", "dim");
+  const quoted = keepCause(log, room).flatMap((line) =>
+    rows === Infinity ? wrap(span(line), width, label) : [[label, span(line)]],
+  );
+  return [...heading, ...why, ...quoted, ...fix, ...rest.flat()];
 }
 
-function linesOf(page: TextPage, { answers, mirror }: TopData, width: number): readonly Line[] {
+function findQuotedId(page: TextPage, { answers, mirror }: TopData): string | undefined {
+  if (page.kind !== "why") return undefined;
+  if (page.target.kind !== "task") return mirror.problems.rows.get(page.target.id)?.taskId;
+  return answers.explain?.ok ? answers.explain.value.quotedId : undefined;
+}
+
+function linesOf(page: TextPage, data: TopData, width: number): readonly Line[] {
+  const { answers, mirror } = data;
   const show = <Value>(
     outcome: Outcome<Value> | undefined,
     format: (value: Value, width: number) => readonly Line[],
@@ -93,10 +112,11 @@ function linesOf(page: TextPage, { answers, mirror }: TopData, width: number): r
       );
     case "why": {
       const { kind, id, name } = page.target;
-      if (kind === "task") return show(answers.explain, explanationLines);
+      const log = excerptOf(data, findQuotedId(page, data));
+      if (kind === "task") return show(answers.explain, (it) => explanationLines(it, width, log));
       const problem = mirror.problems.rows.get(id);
       return problem
-        ? explanationLines(problem, width)
+        ? explanationLines(problem, width, log)
         : [[span(` No problem found for ${name}.`)]];
     }
   }

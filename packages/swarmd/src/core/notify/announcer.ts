@@ -168,7 +168,7 @@ export function queueMessage(
 }
 
 function toNotice(
-  { kind, name, reasons, severity, title }: Problem,
+  { kind, name, reasons, severity, taskId, title }: Problem,
   id: string,
   openedAt: Millis,
 ): Notice {
@@ -182,6 +182,7 @@ function toNotice(
     severity,
     title: shorten(title),
     reasons: kept,
+    ...(taskId !== "" && { taskId }),
     openedAt,
     closedAt: 0,
   };

@@ -175,5 +175,9 @@ export class Courier {
 }
 
 function toBrief(notices: readonly Notice[]): readonly Notice[] {
-  return notices.map((notice, index) => ({ ...notice, reasons: index === 0 ? [briefReason] : [] }));
+  return notices.map((notice, index) => ({
+    ...notice,
+    taskId: "",
+    reasons: index === 0 ? [briefReason] : [],
+  }));
 }

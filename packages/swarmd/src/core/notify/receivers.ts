@@ -31,18 +31,22 @@ const defaultInterval: Duration = { seconds: 60, nanos: 0 };
 
 /** The caller has checked the URL. */
 export function addReceiver(
-  { delay, deployments, format: word, interval, name, swarmName, url }: AddReceiverRequest,
+  request: AddReceiverRequest,
   tx: WriteTransaction,
   { ids, now }: { readonly ids: IdSource; readonly now: Millis },
 ): Outcome<object> {
+  const { delay, deployments, format: word, interval, logLines, name, swarmName, url } = request;
   const fault = findNameFault(name) ?? (swarmName ? findNameFault(swarmName) : undefined);
   if (fault !== undefined) return refuse("invalid-argument", fault);
   const format = formats.find((known) => known === word);
   if (format === undefined)
     return refuse("invalid-argument", `the format is unknown; use one of ${formats.join(", ")}`);
   const isHeartbeat = format === "heartbeat";
-  if (swarmName && isHeartbeat)
-    return refuse("invalid-argument", "a heartbeat has no text; omit --swarm-name");
+  if ((swarmName || logLines) && isHeartbeat)
+    return refuse(
+      "invalid-argument",
+      `a heartbeat has no text; omit ${swarmName ? "--swarm-name" : "--log-lines"}`,
+    );
   if (deployments && (isHeartbeat || format === "alertmanager"))
     return refuse("invalid-argument", "--deployments needs the format json, slack or ntfy");
   if (isHeartbeat && delay !== undefined)
@@ -73,6 +77,7 @@ export function addReceiver(
     format,
     periodMs,
     deployments,
+    logLines,
     swarmName,
     since: Math.floor(now),
   });
@@ -117,7 +122,10 @@ export function removeReceiver(
 
 export function listReceivers(_request: object, view: ReadView): Outcome<ListReceiversResponse> {
   const receivers = [...listRecords(view, receiverRecords)].map(
-    ([name, { deployments, dropped, error, format, id, periodMs, since, state, swarmName }]) => ({
+    ([
+      name,
+      { deployments, dropped, error, format, id, logLines, periodMs, since, state, swarmName },
+    ]) => ({
       name,
       format,
       [format === "heartbeat" ? "interval" : "delay"]: toTimestamp(periodMs),
@@ -129,6 +137,7 @@ export function listReceivers(_request: object, view: ReadView): Outcome<ListRec
       droppedMessages: dropped,
       deployments,
       swarmName,
+      logLines,
     }),
   );
   return succeed({ receivers });

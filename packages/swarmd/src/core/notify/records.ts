@@ -22,6 +22,7 @@ export interface ReceiverRecord {
   readonly dropped: number;
   readonly swarmName: string;
   readonly deployments: boolean;
+  readonly logLines: boolean;
   /** The version of the last stack revision that was considered for a message. */
   readonly revisionIndex: number;
 }
@@ -36,6 +37,7 @@ export const newReceiver: ReceiverRecord = {
   dropped: 0,
   swarmName: "",
   deployments: false,
+  logLines: false,
   revisionIndex: 0,
 };
 
@@ -62,6 +64,8 @@ export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reaso
   readonly closedAt: number;
   /** Absent while the problem is open, and if an earlier release has closed it. */
   readonly resolution?: Resolution;
+  /** The task whose log a receiver may ask for. The lines are read at each delivery, and never stored. */
+  readonly taskId?: string;
   /** Set if the notice reports a deployment instead of a problem. Such a notice never closes. */
   readonly deployment?: Pick<StackRecord, "author" | "cause" | "message" | "number" | "outcome">;
 }

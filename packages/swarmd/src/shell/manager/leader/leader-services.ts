@@ -134,7 +134,7 @@ export class LeaderServices implements LeaderService {
       log,
     );
     this.problems = new ProblemApi(options);
-    this.notify = new NotifyApi({ store, ids, log });
+    this.notify = new NotifyApi({ store, clock, ids, log, logs });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
     this.inspectPaths = (paths) => inspectPaths({ clock, callNode: callOverExchange }, paths);
     this.inspectPorts = (ports) => inspectPorts({ clock, callNode: callOverExchange }, ports);

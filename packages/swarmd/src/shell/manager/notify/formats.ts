@@ -1,8 +1,10 @@
 // Turns a delivery into the request that its receiver expects. Names and errors come from users, and must stay text.
+import { keepCause } from "@swarmkit/spec/problems";
 import { replaceDeceptive, toPrintable } from "@swarmkit/spec/text";
 import { shorten } from "../../../core/notify/announcer.ts";
 import type { Delivery } from "../../../core/notify/courier.ts";
-import type { Notice, Resolution } from "../../../core/notify/records.ts";
+import type { Resolution } from "../../../core/notify/records.ts";
+import type { QuotingNotice as Notice } from "./add-log-lines.ts";
 
 export interface WebRequest {
   readonly method: "GET" | "POST";
@@ -19,6 +21,9 @@ const slackTextLengthMax = 2000;
 /** ntfy turns a body of 4,096 bytes into an attachment, or rejects it. */
 const ntfyBytesMax = 4000;
 const titleLengthMax = 150;
+/** With these, a problem's first reason still fits into the shortest format. */
+const textLogLinesMax = 3;
+const textLogLengthMax = 200;
 const closingWords: Readonly<Record<Resolution, string>> = {
   recovered: "Resolved",
   removed: "Closed (removed)",
@@ -29,7 +34,7 @@ const closingWords: Readonly<Record<Resolution, string>> = {
 };
 
 export function toRequest(
-  { messageId, notices, receiver }: Delivery,
+  { messageId, notices, receiver }: Delivery & { readonly notices: readonly Notice[] },
   swarmId: string,
   nowMs: number,
 ): WebRequest {
@@ -82,6 +87,7 @@ function toJson({
   closedAt,
   id,
   kind,
+  logLines,
   name,
   openedAt,
   reasons,
@@ -98,6 +104,7 @@ function toJson({
     severity,
     title,
     reasons,
+    logLines,
     openedAt: toTime(openedAt),
     ...(closedAt !== 0 && { closedAt: toTime(closedAt), resolution }),
   };
@@ -126,6 +133,7 @@ function toAlert(
       summary: title,
       description: reasons.map(({ why }) => why).join("\n"),
       remedy: reasons.map(({ remedy }) => remedy).join("\n"),
+      log_lines: notice.logLines?.join("\n"),
       resolution: notice.resolution,
     },
     startsAt: toTime(openedAt),
@@ -182,8 +190,13 @@ function toText(notices: readonly Notice[], fits: (text: string) => boolean = ()
       : [];
   const entries = notices.map((notice) => {
     const reasons = notice.closedAt === 0 ? notice.reasons : [];
-    const lines = reasons.map(({ remedy, why }) =>
-      [`Why: ${why}`, `What to do: ${remedy}`].map(toPrintable).join("\n"),
+    const log = keepCause(notice.logLines ?? [], textLogLinesMax).map(
+      (line) => `Log: ${shorten(line, textLogLengthMax)}`,
+    );
+    const lines = reasons.map(({ remedy, why }, index) =>
+      [`Why: ${why}`, ...(index === 0 ? log : []), `What to do: ${remedy}`]
+        .map(toPrintable)
+        .join("\n"),
     );
     return [toHeadline(notice), ...lines];
   });

@@ -9,12 +9,13 @@ import { readInternalSecret } from "../../../core/records/internal-secrets.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";
+import { addLogLines, type LogSources } from "./add-log-lines.ts";
 import { toRequest } from "./formats.ts";
 import { send } from "./send.ts";
 
 const urlLengthMax = 2048;
 
-export interface NotifyApiOptions {
+export interface NotifyApiOptions extends LogSources {
   readonly store: StoreClient;
   readonly ids: IdSource;
   readonly log: Logger;
@@ -81,12 +82,14 @@ export class NotifyApi {
   /** Sends nothing unless a quorum confirms that this manager is still the leader. */
   async deliver(delivery: Delivery, signal: AbortSignal): Promise<DeliveryResult> {
     const { log, store } = this.#options;
+    const notices = await addLogLines(delivery, store.view(), this.#options, signal);
     const fresh = await store.readFresh();
     if (!fresh.ok) return { error: "the leader has no quorum" };
     const url = readInternalSecret(fresh.value, urlSecretOf(delivery.receiver.id));
     if (url === undefined) return { error: "the receiver has no URL" };
     try {
-      const request = toRequest(delivery, findCluster(fresh.value)?.id ?? "", Date.now());
+      const swarmId = findCluster(fresh.value)?.id ?? "";
+      const request = toRequest({ ...delivery, notices }, swarmId, Date.now());
       return await send(url, request, process.env, signal);
     } catch (error) {
       log.warn("cannot format a notification", { error });

@@ -206,6 +206,7 @@ function Progress({ isValid, answer, isApplying }: ProgressProps) {
       {isApplying && <Loading>Applying…</Loading>}
       <Output text={failure?.output} />
       {failure && <FailureNotice failure={failure} />}
+      <Output text={failure?.log} />
     </div>
   );
 }

@@ -1,0 +1,88 @@
+// The excerpt of a failed task's log that commands, the UIs and notifications quote. The caller reads the log, and has
+// the leader mask the result.
+import type { LogMessage, SubscribeLogsRequest, Task } from "@swarmkit/proto/types";
+import { isUnhealthy } from "../health.ts";
+import { containerOfLine, listMembers, listPodContainers } from "../pods/index.ts";
+import { stripColors, wireTexts } from "../text/index.ts";
+import { findFailures, hasExitedEarly } from "./explain-failure.ts";
+
+/** The node of a failed task may be unreachable, and no report waits longer for it. */
+export const excerptWaitMsMax = 3000;
+/** Each excerpt is a request to a node, so a report has them only for its first problems. */
+export const excerptsMax = 5;
+const linesMax = 10;
+const lineLengthMax = 500;
+/** More than are shown, because a stack trace can follow the line that names the cause. */
+const readLinesMax = 50;
+const stackFrame = /^\s+at\s/;
+const errorWord = /error|exception|fatal|panic|fail|cannot|denied|refused|not found/i;
+
+/** Returns the task whose log explains this one: itself, or the one whose failure it follows. */
+export function findQuotedTask(
+  task: Task,
+  siblings: readonly Task[],
+  nowMs: number,
+): Task | undefined {
+  const hasFailed = task.status.state === "FAILED" || hasExitedEarly(task);
+  if (hasFailed || isUnhealthy(task.status)) return task;
+  const last = findFailures(task, siblings, nowMs)?.last;
+  // A rejected task has never run.
+  return last?.status.state === "REJECTED" ? undefined : last;
+}
+
+/** A pod's error names the sidecar or step that failed. A hook has no log, but its container has. */
+export function findFailedContainer({ spec, status: { err } }: Task): string {
+  const name = wireTexts.parseFailedMember(err);
+  const members = listMembers(spec);
+  const fallback = members[0].isSkipped ? listPodContainers(spec).at(-1) : undefined;
+  const failed = members.find((one) => one.name === name) ?? fallback ?? members[0];
+  return failed.kind === "POST_START" || failed.kind === "PRE_STOP" ? failed.parent : failed.name;
+}
+
+export function toExcerptRequest({ id }: Task): SubscribeLogsRequest {
+  const selector = { serviceIds: [], nodeIds: [], taskIds: [id] };
+  return { selector, options: { streams: [], follow: false, tail: -1 - readLinesMax } };
+}
+
+/** Keeps the end of a log in bounded memory, however long its lines are. */
+export class Excerpt {
+  readonly #container: string;
+  readonly #decode: (bytes: Uint8Array) => string;
+  /** The last line is unfinished. */
+  #lines: readonly string[] = [""];
+
+  constructor(task: Task, decode: (bytes: Uint8Array) => string) {
+    this.#container = findFailedContainer(task);
+    this.#decode = decode;
+  }
+
+  add(messages: readonly LogMessage[]): void {
+    for (const message of messages) {
+      if (containerOfLine(message) !== this.#container) continue;
+      const added = `${this.#lines.at(-1)}${this.#decode(message.data)}`.split("\n");
+      const kept = added.slice(-1 - readLinesMax).map((line) => line.slice(0, 1 + lineLengthMax));
+      this.#lines = [...this.#lines.slice(0, -1), ...kept].slice(-1 - readLinesMax);
+    }
+  }
+
+  /** Not masked yet. The colors go first, because they could hide a secret from the masking. */
+  get text(): string {
+    const all = this.#lines
+      .map((line) => stripColors(truncate(line)).replace(/\r$/, ""))
+      .filter((line) => line.trim() !== "");
+    const plain = all.filter((line) => !stackFrame.test(line));
+    return (all.length > linesMax && plain.length > 0 ? plain : all).slice(-linesMax).join("\n");
+  }
+}
+
+/** The ellipsis lets the leader recognize a value that is cut off. */
+function truncate(line: string): string {
+  return line.length <= lineLengthMax ? line : `${line.slice(0, lineLengthMax).toWellFormed()}...`;
+}
+
+/** Shortens an excerpt to its last lines, or to those from the last line that reports an error. */
+export function keepCause(lines: readonly string[], count: number): readonly string[] {
+  const cause = lines.findLastIndex((line) => errorWord.test(line));
+  const start = Math.max(0, Math.min(cause < 0 ? Infinity : cause, lines.length - count));
+  return lines.slice(start, start + count);
+}

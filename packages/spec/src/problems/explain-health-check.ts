@@ -1,0 +1,59 @@
+// Explains a task that has started, and waits for its health check to pass for the first time.
+import type { Duration, Task } from "@swarmkit/proto/types";
+import { fromDuration } from "../index.ts";
+import { readLabel, taskMarkers } from "../labels.ts";
+import { advise } from "../text/action.ts";
+import { formatSpan, toMs } from "../text/time.ts";
+import type { Reason } from "./reason.ts";
+
+/** Docker's defaults. */
+const [intervalMsDefault, retriesDefault] = [30_000, 3];
+
+/** A health check as its node runs it, which may be the image's. Zero stands for a default. */
+export interface PendingCheck {
+  /** Masked, like the output. Both are empty if they are unknown. */
+  readonly command: string;
+  readonly output: string;
+  readonly startedAtMs: number;
+  readonly startPeriodMs: number;
+  readonly intervalMs: number;
+  readonly retries: number;
+}
+
+/** Without `observed`, it relies on the spec, whose command it cannot mask. */
+export function explainHealthCheck(
+  task: Task,
+  observed: PendingCheck | undefined,
+  nowMs: number,
+): Reason | undefined {
+  const check = observed ?? readCheck(task);
+  if (check === undefined || task.status.state !== "STARTING" || task.status.err !== "")
+    return undefined;
+  const { command, intervalMs, output, retries, startedAtMs, startPeriodMs } = check;
+  const limitMs = startPeriodMs + (retries || retriesDefault) * (intervalMs || intervalMsDefault);
+  const left = formatSpan(Math.max(0, startedAtMs + limitMs - nowMs));
+  const end = left ? `it has about ${left} left to pass` : "it has no time left to pass";
+  const last = output && `, whose last output was: ${output}`;
+  return {
+    why: `it is waiting for its health check${command && ` (${command})`}${last}; ${end}`,
+    ...advise({ kind: "task-logs", name: task.id }, (it) => `wait, or run ${it} to see the logs`),
+  };
+}
+
+function readCheck({ annotations, spec, status }: Task): PendingCheck | undefined {
+  const check = spec.container?.healthcheck;
+  if (!check?.test[0]?.startsWith("CMD")) return undefined;
+  const toSpan = (duration: Duration | undefined): number =>
+    duration ? fromDuration(duration) : 0;
+  return {
+    command: "",
+    output: "",
+    startedAtMs: toMs(status.timestamp),
+    startPeriodMs:
+      toSpan(check.startPeriod) ||
+      Number(readLabel(annotations.labels, taskMarkers.startPeriod)) ||
+      0,
+    intervalMs: toSpan(check.interval),
+    retries: check.retries,
+  };
+}
