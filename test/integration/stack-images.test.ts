@@ -80,7 +80,8 @@ describe.runIf(isPossible)(title, () => {
     const refused = await ctl("stack deploy --adopt app");
     expect(refused.status).toBe(1);
     await shell.sh(/run '(docker tag .*?)'/.exec(refused.stderr)?.[1] ?? refused.stderr);
-    expect(await ctl("stack deploy --adopt app")).toMatchObject({ status: 0 });
+    const adopted = await ctl("stack deploy --adopt app");
+    expect(adopted.status, adopted.stderr).toBe(0);
     expect(await listVersions()).toBe("db8 cache8 local8");
 
     expect(await ctl("stack deploy app")).toMatchObject({

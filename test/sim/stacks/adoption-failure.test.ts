@@ -37,7 +37,7 @@ class World extends DeployWorld {
       if (now < this.#resumesAt) return { status: 500, body: {} };
     }
     if (path.startsWith("/containers/json")) return { body: this.#containers };
-    const info = { Image: "id", Config: { Image: "box" }, HostConfig: {}, State: {} };
+    const info = { Id: "id", Image: "id", Config: { Image: "box" }, HostConfig: {}, State: {} };
     return { body: path.endsWith("/json") ? info : [] };
   }
 }

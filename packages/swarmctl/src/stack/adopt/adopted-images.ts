@@ -24,8 +24,8 @@ import { type Adoption, serviceKeyOf } from "./adoption.ts";
 interface RunningImage {
   readonly container: string;
   readonly id: string;
-  /** The tag with the image's digest, if the engine knows one for that repository. */
-  readonly pinned: string | undefined;
+  /** The image's digest in the tag's repository, if the engine knows it. */
+  readonly digest: string | undefined;
   /** Whether the tag on the node still names the image. */
   readonly isTagged: boolean;
 }
@@ -51,7 +51,7 @@ export async function keepAdoptedImages(
 async function chooseImage(
   context: CommandContext,
   service: StackService,
-  { container, id, isTagged, pinned }: RunningImage,
+  { container, digest, id, isTagged }: RunningImage,
   flags: ImageFlags,
   problems: Problems,
 ): Promise<ImageChange> {
@@ -68,6 +68,9 @@ async function chooseImage(
       isOptional: !wantsNewest,
       withRegistryAuth: flags.withRegistryAuth === true,
     });
+  // In the containerd store, the ID is the digest, and an image that has lost its tag has no other.
+  const name = parseImageName(tag);
+  const pinned = name ? formatImageName({ ...name, digest: digest ?? id }) : tag;
   const what = `services.${key} would run other contents of ${tag} than container ${container}`;
   if (wantsNewest) {
     const newest = await find(tag, false);
@@ -76,14 +79,15 @@ async function chooseImage(
       problems.warn(place, { what, why, remedy: "omit that flag to keep the running one" });
     return newest;
   }
-  if (pinned !== undefined && !(isOffline && isTagged)) {
-    const change = await find(pinned, isOffline);
-    // The containerd store gives local builds a digest too, which is their ID, and loses it at the next build.
-    if (!isTagged || change.resolved !== undefined || !pinned.endsWith(id)) return change;
-  } else if (!isTagged)
+  if (isTagged && (isOffline || digest === undefined)) return await find(tag, true);
+  const change = await find(pinned, isOffline);
+  // That store also gives local builds a digest, which no registry has and which the next build takes away.
+  const isReliable = digest !== undefined && (digest !== id || !isTagged);
+  if (isReliable || change.resolved !== undefined) return change;
+  if (!isTagged)
     problems.cannot(place, {
       what,
-      why: "the tag no longer names the container's image, which has no digest",
+      why: "the tag no longer names the container's image, and no digest is known for it",
       remedy: `to keep that image, run '${formatShellLine(["docker", "tag", id, tag])}' on its host, or add --lenient if you want that change`,
     });
   return await find(tag, true);
@@ -95,10 +99,9 @@ async function findRunningImage(
   { key, spec }: StackService,
 ): Promise<RunningImage | undefined> {
   const tag = spec.task?.container?.image ?? "";
-  const name = parseImageName(tag);
   const own = containers.filter((it) => serviceKeyOf(it) === key && it.State !== "created");
   const sample = own.find(isActive) ?? own[0];
-  if (sample === undefined || name === undefined || name.digest !== undefined) return undefined;
+  if (sample === undefined || tag.includes("@")) return undefined;
   const inspect = async <T>(path: string): Promise<T> =>
     (await askEngine(context, { nodeId: node.id, method: "GET", path: `/${path}/json` })) as T;
   const findImage = (reference: string): Promise<{ Id?: string; RepoDigests?: string[] | null }> =>
@@ -112,7 +115,7 @@ async function findRunningImage(
   // The check for drift reports an edited image.
   if (!isSameTag(Config.Image, tag)) return undefined;
   const [image, tagged] = await Promise.all([findImage(id), findImage(tag)]);
-  const digest = image.RepoDigests?.find((it) => repositoryOf(it) === repositoryOf(tag));
-  const pinned = digest && formatImageName({ ...name, digest: digest.split("@")[1] });
-  return { container: containerName(sample), id, pinned, isTagged: tagged.Id === id };
+  const known = image.RepoDigests?.find((it) => repositoryOf(it) === repositoryOf(tag));
+  const digest = known?.split("@")[1];
+  return { container: containerName(sample), id, digest, isTagged: tagged.Id === id };
 }
