@@ -40,7 +40,7 @@ export const areas: Readonly<Record<string, Area>> = {
     spec("swarmd-settings"),
   ),
   orchestration: area(
-    `application control-api cron-times in-force service-* shop* stack-failures stack-release
+    `application bad-releases control-api cron-times in-force service-* shop* stack-failures stack-release
      external-scheduler task-why`,
     core("access control dispatcher leader log-broker orchestrator plan scheduler"),
     shell("manager/api manager/leader manager/services"),

@@ -33,6 +33,7 @@ export const fullSeedRanges: Readonly<Record<string, string>> = {
   "test/sim/stacks/directories.test.ts": "1+8",
   "test/sim/stacks/ownership.test.ts": "0+30",
   "test/sim/stacks/removed-services.test.ts": "1+6",
+  "test/sim/stacks/safe-updates.test.ts": "0+400",
 };
 
 /** The unit, I/O and simulator tests that are too slow for the gate. */
@@ -89,6 +90,7 @@ export const gateTests: readonly string[] = [
 
 /** These require that no request fails while their clients have real timeouts, so no other swarm runs beside them. */
 export const exclusiveTests: readonly string[] = [
+  "test/integration/bad-releases.test.ts",
   "test/integration/engine-migration.test.ts",
   "test/integration/engine-overlays.test.ts",
   "test/integration/gateway-readiness.test.ts",

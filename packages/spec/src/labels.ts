@@ -63,6 +63,8 @@ export const serviceMarkers = {
   debugs: "swarmkit.ts.debugs",
   /** Makes the managers of earlier releases reject a pod. The container label of this name describes its members. */
   pod: "swarmkit.ts.pod",
+  /** The settings of the update and rollback configs that have their zero value only because the user has stated none. */
+  unstated: "swarmkit.ts.unstated",
 } as const;
 
 /** Node labels that swarmctl and the leader write. */
@@ -101,6 +103,8 @@ export const taskMarkers = {
   failedOn: "swarmkit.ts.failed-on",
   /** The start period for the task's health checks that have none. */
   startPeriod: "swarmkit.ts.start-period-ms",
+  /** What the task must show before it counts as running, as JSON. */
+  proof: "swarmkit.ts.proof",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
 } as const;

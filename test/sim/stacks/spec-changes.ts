@@ -85,6 +85,7 @@ export const policyChanges: Record<string, Change> = {
   sticky: "true",
   "sticky-volumes": "true",
   "protect-data": "true",
+  "safe-updates": "true",
   mounts: "/data=scratch",
   affinity: "node.labels.zone==typo",
   "auto-rebalance": "true",

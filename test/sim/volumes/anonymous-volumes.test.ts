@@ -300,7 +300,7 @@ test.each(["/a", "data:/a"])(
     const [files, ids] = [world.write("row"), world.taskIds];
     await world.ctl(safe);
     const service = present(world.findService("db"), "db");
-    expect(stopsFirst(world.view, service, planUpdate(service))).toBe(true);
+    expect(stopsFirst(world.view, service, planUpdate(world.view, service))).toBe(true);
     await world.ctl("service update --force db");
     expect([world.taskIds.filter((id) => ids.includes(id)), world.read()]).toEqual([[], files]);
   },

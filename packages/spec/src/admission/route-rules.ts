@@ -7,8 +7,9 @@ import { routesOf } from "../gateway/routes.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { type Route, routeKey } from "../policies/routes-type.ts";
+import { findFailureAction } from "../releases/update-rules.ts";
 import { stackOf } from "../stack/labels.ts";
-import { cacheByIdentity, type SwarmState } from "../swarm-state.ts";
+import { cacheByIdentity, findCluster, type SwarmState } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
@@ -21,7 +22,9 @@ export function findOpenedRoutes(
   // A service gets its routes only when its hook has passed, and an automatic rollback takes them away again.
   const mayLackRoutes = ({ action, after, before, isReplaced }: ProposedService): boolean =>
     (action !== "restore" && hasPreDeployHook(after)) ||
-    (before !== undefined && !isReplaced && after.update?.failureAction === "ROLLBACK");
+    (before !== undefined &&
+      !isReplaced &&
+      findFailureAction({ spec: after }, findCluster(state)?.spec) === "ROLLBACK");
   const exposed = [...services.values()].filter((service) => !isAtomic || mayLackRoutes(service));
   const present = state
     .find("service", { by: "all" })

@@ -1,4 +1,5 @@
-import type { EndpointSpec, ServiceSpec, UpdateConfig } from "@swarmkit/proto/types";
+import type { EndpointSpec, ServiceSpec } from "@swarmkit/proto/types";
+import { type StatedConfig, toStatedConfigs } from "../releases/update-rules.ts";
 import type { TemplateFields } from "../template/template-values.ts";
 import { toAnnotations, toPort } from "./common.ts";
 import { runtimeOf, toAttachmentConfig, toTaskSpec } from "./task-spec.ts";
@@ -13,13 +14,14 @@ export function toServiceSpec(
 ): TemplateFields {
   // Legacy services store networks outside the task template.
   const networks = spec.task.networks.length === 0 ? spec.networks : spec.task.networks;
+  const { update, rollback } = toStatedConfigs(spec);
   return group(
     {
       Annotations: toAnnotations(spec.annotations),
       TaskTemplate: toTaskSpec({ ...spec.task, networks }, runtimeOf(spec.task)),
       Mode: toMode(spec),
-      UpdateConfig: ifSet(spec.update, toUpdateConfig),
-      RollbackConfig: ifSet(spec.rollback, toUpdateConfig),
+      UpdateConfig: ifSet(update, toUpdateConfig),
+      RollbackConfig: ifSet(rollback, toUpdateConfig),
       Networks: apiVersion < taskNetworksOnlySince ? networks.map(toAttachmentConfig) : [],
       EndpointSpec: ifSet(spec.endpoint, toEndpointSpec),
     },
@@ -43,15 +45,15 @@ function toMode({ replicated, global, replicatedJob, globalJob }: ServiceSpec): 
   });
 }
 
-function toUpdateConfig(config: UpdateConfig): TemplateFields {
+function toUpdateConfig(config: StatedConfig): TemplateFields {
   return group(
     {
       Parallelism: integer(config, "parallelism"),
       Delay: duration(config.delay),
-      FailureAction: word(config.failureAction),
+      FailureAction: word(config.failureAction ?? ""),
       Monitor: duration(config.monitor ?? { seconds: 0, nanos: 0 }),
       MaxFailureRatio: shorten(config.maxFailureRatio),
-      Order: word(config.order),
+      Order: word(config.order ?? ""),
     },
     { always: ["Parallelism", "MaxFailureRatio", "Order"] },
   );

@@ -4,7 +4,7 @@ import type { ClusterSpec } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
 import { protectDataPolicy } from "./data-policies.ts";
 import { definePolicy, type Labeled, type Policy, readPolicy } from "./policy.ts";
-import { healthGracePolicy, keepDigestPolicy } from "./release-policies.ts";
+import { healthGracePolicy, keepDigestPolicy, safeUpdatesPolicy } from "./release-policies.ts";
 import { choiceType } from "./types.ts";
 
 export type Defaults = "safe" | "docker";
@@ -78,10 +78,30 @@ export const healthGraceRow: DefaultsRow<number> = {
   ],
 };
 
+export const safeUpdatesRow: DefaultsRow<boolean> = {
+  policy: safeUpdatesPolicy,
+  safe: true,
+  effects: [
+    {
+      safe: "An update waits until its first task has stayed up or become healthy",
+      docker: "An update replaces the next task as soon as the previous one has started",
+    },
+    {
+      safe: "A service with a route or port, and no data, keeps its old task until the new one works",
+      docker: "An update stops the old task first",
+    },
+    {
+      safe: "A failed update rolls back, or pauses if the service has data",
+      docker: "A failed update pauses",
+    },
+  ],
+};
+
 export const defaultsTable: readonly DefaultsRow[] = [
   protectDataRow,
   keepDigestRow,
   healthGraceRow,
+  safeUpdatesRow,
 ];
 
 /** Returns what the spec states, or else the swarm's default. */

@@ -31,6 +31,17 @@ export const commandType: PolicyType<string> = {
   format: String,
 };
 
+export const safeUpdatesPolicy: Policy<boolean> = definePolicy({
+  name: "safe-updates",
+  title: "Safe Updates",
+  summary: "verify a new version before it spreads, and choose the order and failure action",
+  type: booleanType,
+  default: false,
+  overridesSwarm: true,
+  modes: ["replicated", "global"],
+  leaderFeature: "safe-defaults",
+});
+
 export const canaryPolicy: Policy<Share> = definePolicy({
   name: "update-canary",
   title: "Canaries",
@@ -136,6 +147,7 @@ export const releasePolicies: readonly Policy[] = [
   preDeployPolicy,
   preDeployTimeoutPolicy,
   restartMaxDelayPolicy,
+  safeUpdatesPolicy,
   canaryPolicy,
   canaryWeightPolicy,
   promoteAfterPolicy,

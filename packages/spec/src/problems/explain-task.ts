@@ -18,6 +18,7 @@ import { fullNetworksIn } from "../placement/index.ts";
 import { isPod } from "../pods/members.ts";
 import { durationType } from "../policies/types.ts";
 import type { StackRecord } from "../releases/index.ts";
+import { readProof } from "../releases/proof.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { usesGossip } from "../swarmd-version.ts";
 import { advise } from "../text/action.ts";
@@ -418,8 +419,10 @@ function explainStart(task: Task, { siblings }: TaskFacts): Reason {
     const why = "it is waiting for the restart delay, or for the previous task to stop";
     return { why, remedy: "wait, or shorten --restart-delay" };
   }
-  if (status.state === "STARTING" && status.err === "" && isPod(task.spec)) {
-    const why = "it is waiting for a pre_start or post_start step, a sidecar or a health check";
+  if (status.state === "STARTING" && status.err === "" && (isPod(task.spec) || readProof(task))) {
+    const why = isPod(task.spec)
+      ? "it is waiting for a pre_start or post_start step, a sidecar or a health check"
+      : "it gets no traffic until it has stayed up or become healthy, and accepts connections";
     return {
       why,
       ...advise(

@@ -44,6 +44,10 @@ export class FakeAgent {
   /** Called before a task enters a state. Returning an error makes the task fail instead. The task waits for a promise. */
   enter: (task: Task, state: TaskState) => string | undefined | Promise<string | undefined> = () =>
     undefined;
+  /** Whether a started task stays STARTING for now. */
+  isProving: (task: Task) => boolean = () => false;
+  /** The status message of a running task. */
+  describeStart: (task: Task) => string = () => "";
   /** Returns why a running task does not obey a request to stop yet, which becomes its error. */
   refuseStop: (task: Task) => string | undefined = () => undefined;
   /** Called before each attempt to register, which waits for a promise. */
@@ -141,12 +145,13 @@ export class FakeAgent {
   reports(now: Millis): readonly UpdateTaskStatusRequestTaskStatusUpdate[] {
     return [...this.#tasks]
       .filter(([, held]) => !held.isReported)
-      .map(([taskId, { state, err = "", hasContainer }]) => ({
+      .map(([taskId, { task, state, err = "", hasContainer }]) => ({
         taskId,
         status: {
           state,
           timestamp: toTimestamp(now),
-          message: err === "" ? "" : startingMessage,
+          message:
+            err !== "" ? startingMessage : state === "RUNNING" ? this.describeStart(task) : "",
           err,
           appliedBy: "",
           ...(hasContainer === true &&
@@ -220,6 +225,7 @@ export class FakeAgent {
     if (state === "STARTING" && this.conduct.ailing.has(task.serviceAnnotations.name)) {
       return undefined;
     }
+    if (state === "STARTING" && this.isProving(task)) return undefined;
     if (state === "RUNNING" && (!task.jobIteration || this.isJobRunning(task))) return undefined;
     if (state === "RUNNING") return this.isJobBroken(task) ? "FAILED" : "COMPLETE";
     return path[path.indexOf(state) + 1] ?? "RUNNING";

@@ -7,14 +7,15 @@ import type {
   ResourceRequirements,
   Resources,
   ServiceSpec,
-  UpdateConfig,
 } from "@swarmkit/proto/types";
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
 import { routesOf } from "../../gateway/routes.ts";
 import { isIpv6 } from "../../ipv6.ts";
+import { serviceMarkers } from "../../labels.ts";
 import { toWrittenMounts } from "../../local-data/kept-mounts.ts";
 import { formatDuration } from "../../parse/index.ts";
 import { omitDerivedConstraints, omitDerivedLabels } from "../../policies/task-policies.ts";
+import { type StatedConfig, toStatedConfigs } from "../../releases/update-rules.ts";
 import { isJob } from "../../service-mode.ts";
 import { imageLabel, restartsLabel } from "../../stack/labels.ts";
 import { formatMode } from "../model/common.ts";
@@ -205,8 +206,10 @@ function describeDeploy(spec: ServiceSpec): ComposeDeploy {
     [imageLabel]: _,
     [dependenciesLabel]: __,
     [restartsLabel]: ___,
+    [serviceMarkers.unstated]: ____,
     ...labels
   } = annotations.labels;
+  const { update, rollback } = toStatedConfigs(spec);
   const { restart, placement, resources, container } = task;
   const replicas = replicated?.replicas ?? replicatedJob?.totalCompletions;
   const kind = global === undefined ? "replicated" : "global";
@@ -216,8 +219,8 @@ function describeDeploy(spec: ServiceSpec): ComposeDeploy {
     mode: isJob(spec) ? (replicatedJob === undefined ? "global-job" : "replicated-job") : kind,
     ...(replicas === undefined ? {} : { replicas }),
     labels: withoutStackLabel(labels),
-    ...(spec.update === undefined ? {} : { update_config: describeRollout(spec.update) }),
-    ...(spec.rollback === undefined ? {} : { rollback_config: describeRollout(spec.rollback) }),
+    ...(update === undefined ? {} : { update_config: describeRollout(update) }),
+    ...(rollback === undefined ? {} : { rollback_config: describeRollout(rollback) }),
     resources: {
       ...(Object.keys(limits).length + pids === 0 ? {} : { limits: { ...limits, pids } }),
       ...(resources?.reservations === undefined
@@ -278,13 +281,13 @@ function describeResources(resources: Resources | undefined): {
   };
 }
 
-function describeRollout(config: UpdateConfig): ComposeRollout {
+function describeRollout(config: StatedConfig): ComposeRollout {
   return {
     parallelism: config.parallelism,
     ...timeOf("delay", config.delay),
-    failure_action: config.failureAction.toLowerCase() as "pause",
+    ...(config.failureAction && { failure_action: config.failureAction.toLowerCase() as "pause" }),
     ...exactTimeOf("monitor", config.monitor),
     max_failure_ratio: config.maxFailureRatio,
-    order: config.order === "START_FIRST" ? "start-first" : "stop-first",
+    ...(config.order && { order: config.order === "START_FIRST" ? "start-first" : "stop-first" }),
   };
 }

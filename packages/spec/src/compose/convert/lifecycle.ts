@@ -11,6 +11,7 @@ import type { Labels } from "../../labels.ts";
 import { parseDuration } from "../../parse/index.ts";
 import { formatShellLine } from "../../parse/shell-line.ts";
 import { preDeployPolicy, preDeployTimeoutPolicy } from "../../policies/release-policies.ts";
+import { listOmitted, type UpdateSetting } from "../../releases/update-rules.ts";
 import type { ComposeRollout } from "../model/deploy.ts";
 import type { ComposeService } from "../model/service.ts";
 import * as restrictions from "./restrictions.ts";
@@ -93,6 +94,11 @@ export function convertRollout(
     maxFailureRatio: config.max_failure_ratio ?? 0,
     order: config.order === "start-first" ? "START_FIRST" : "STOP_FIRST",
   };
+}
+
+export function listUnstatedKeys({ deploy }: ComposeService): readonly UpdateSetting[] {
+  const { failure_action: failureAction, order } = deploy?.update_config ?? {};
+  return listOmitted({ failureAction, order }, deploy?.rollback_config);
 }
 
 /** Returns the labels for `x-pre_deploy`. */

@@ -22,6 +22,7 @@ import {
   convertPreDeploy,
   convertRestart,
   convertRollout,
+  listUnstatedKeys,
   toWireDuration,
 } from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
@@ -69,6 +70,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
     impliesHostPorts:
       nodeNetworkOf(service, project) === "bridge" &&
       service.ports?.every(({ mode }) => mode !== "host"),
+    unstated: listUnstatedKeys(service),
     isAlwaysPulled: service.pull_policy === "always",
     refreshAfterMs: findRefreshPeriod(service),
     build: convertBuild(input, report),

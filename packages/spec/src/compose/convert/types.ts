@@ -9,6 +9,7 @@ import type {
   VolumeSpec,
 } from "@swarmkit/proto/types";
 import type { MemberRole } from "../../pods/members.ts";
+import type { UpdateSetting } from "../../releases/update-rules.ts";
 import type { LoadedProject } from "../load/project.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -76,6 +77,8 @@ export interface StackService {
   readonly isAwaited: boolean;
   /** Whether the ports are in host mode only because the service uses the node's bridge network. */
   readonly impliesHostPorts?: boolean | undefined;
+  /** The update settings that the files leave to the swarm, although `spec` may have a value for them. */
+  readonly unstated?: readonly UpdateSetting[] | undefined;
   /** Whether the tag is resolved on every deploy, regardless of the user's image resolution option. */
   readonly isAlwaysPulled: boolean;
   /** The tag is also resolved if the service has not been updated for this long. Infinity if there is no such period. */

@@ -1,12 +1,14 @@
 // Settings for rolling updates and rollbacks.
-import type { UpdateConfig, UpdateConfigFailureAction } from "@swarmkit/proto/types";
+import type { ServiceSpec, UpdateConfig, UpdateConfigFailureAction } from "@swarmkit/proto/types";
 import { formatDuration } from "@swarmkit/spec/parse";
+import { listOmitted, listUnstated, withUnstated } from "@swarmkit/spec/update-rules";
 import { parseShare } from "../../base/parse/share.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import type { ValueFlag } from "../../operations/command/define-command.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
 import { countFlag, durationFlag, value } from "../flags/flag-records.ts";
 import { rollbackPart, updatePart } from "./parts.ts";
-import { type Setting, spell, type Topic } from "./setting.ts";
+import { type Setting, spell, type Topic, type Values } from "./setting.ts";
 import { type Part, partSetting } from "./value-setting.ts";
 
 const orders = { "stop-first": "STOP_FIRST", "start-first": "START_FIRST" } as const;
@@ -98,3 +100,22 @@ export const rolloutTopic: Topic = {
     }),
   ],
 };
+
+/** One flag creates a whole config. Returns a function that marks the settings that no flag has stated so far. */
+export async function findUnstatedChange(
+  context: CommandContext,
+  values: Values,
+): Promise<(before: ServiceSpec, after: ServiceSpec) => ServiceSpec> {
+  const spellings = rolloutTopic.settings.flatMap((it) => it.spellings);
+  if (spellings.every(({ key }) => values[key] === undefined)) return (_, after) => after;
+  const { clusters } = await context.client.call("ListClusters", {});
+  const failureAction = values["updateFailureAction"] ?? values["updateOnFailure"];
+  const omitted = listOmitted(
+    { failureAction, order: values["updateOrder"] },
+    { order: values["rollbackOrder"] },
+  );
+  return (before, after) => {
+    const unstated = listUnstated(before).filter((it) => omitted.includes(it));
+    return withUnstated(after, unstated, clusters[0]?.spec);
+  };
+}

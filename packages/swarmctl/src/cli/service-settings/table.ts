@@ -15,7 +15,7 @@ import { placementTopic } from "./placement.ts";
 import { policyTopic } from "./policies.ts";
 import { resourcesTopic } from "./resources.ts";
 import { restartTopic } from "./restarts.ts";
-import { rolloutTopic } from "./rollouts.ts";
+import { findUnstatedChange, rolloutTopic } from "./rollouts.ts";
 import { serviceTopic } from "./service.ts";
 import type { ChangeSpec, Place, Topic, Use, Values } from "./setting.ts";
 import { storageTopic } from "./storage.ts";
@@ -70,6 +70,7 @@ export async function findChange(
     const change = await setting.findChange(context, values, before);
     if (change !== undefined) changes.push(change);
   }
+  const markUnstated = await findUnstatedChange(context, values);
   // An update applies the change several times.
   const warned = new Set<string>();
   return (spec) => {
@@ -84,7 +85,7 @@ export async function findChange(
       if (!warned.has(label)) context.tell(`Warning: ${why}; ${remedy}\n`);
       warned.add(label);
     }
-    return withTaskPolicies(after);
+    return withTaskPolicies(markUnstated(spec, after));
   };
 }
 

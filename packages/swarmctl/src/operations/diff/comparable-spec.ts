@@ -31,8 +31,8 @@ export function toComparable(spec: ServiceSpec): Comparable {
       .map((network) => ({ ...network, aliases: [...network.aliases].sort() }))
       .sort((left, right) => (left.target < right.target ? -1 : 1)),
   };
-  // This label is deployment bookkeeping and does not come from the files.
-  const { [restartsLabel]: _, ...labels } = rest.annotations.labels;
+  // These labels are bookkeeping and do not come from the files.
+  const { [restartsLabel]: _, [serviceMarkers.unstated]: __, ...labels } = rest.annotations.labels;
   return toComparableValue({ ...rest, annotations: { ...rest.annotations, labels }, task: tidy });
 }
 

@@ -4,6 +4,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { modeOf } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { isUndecided } from "@swarmkit/spec/releases";
+import { findFailureAction } from "@swarmkit/spec/update-rules";
 import type { ControlClient } from "../../client/control-client.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { isSameRelease } from "../history/judge-revisions.ts";
@@ -74,7 +75,9 @@ export class ExpectedSpecs {
         specs.some((spec) => modeOf(spec) !== modeOf(seen.spec))
       );
     const mayRollBack =
-      seen?.spec.update?.failureAction === "ROLLBACK" && seen.updateStatus?.state !== "COMPLETED";
+      seen !== undefined &&
+      findFailureAction(seen, this.#input.present.cluster) === "ROLLBACK" &&
+      seen.updateStatus?.state !== "COMPLETED";
     if (mayRollBack && service.updateStatus?.state.startsWith("ROLLBACK")) return true;
     return [...(seen && !this.#isReasserted(service) ? [seen.spec] : []), ...specs].some((spec) =>
       isSameRelease({ specs: [spec] }, [service.spec], { comparesReplicas: true }),

@@ -60,6 +60,7 @@ export function planStack(input: PlanInput): StackPlan {
     references,
     images,
     profiles,
+    cluster: present.cluster,
   });
   const volumes = planVolumes(stack, present, references);
   const removals = findRemovals(input, { networks, data, services });

@@ -1,7 +1,7 @@
 // Plans the services of a stack.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import { findHandovers } from "@swarmkit/spec/admission";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
@@ -9,6 +9,7 @@ import type { StackService } from "@swarmkit/spec/compose";
 import { joinService, listParts } from "@swarmkit/spec/pods";
 import { loopbackPortsPolicy } from "@swarmkit/spec/policies";
 import { findHoldReason } from "@swarmkit/spec/releases";
+import { hasSafeUpdates, listUnstated, withUnstated } from "@swarmkit/spec/update-rules";
 import { type Changes, findChanges } from "../../operations/diff/find-changes.ts";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import type { Retry } from "./find-retries.ts";
@@ -60,6 +61,7 @@ export interface ServiceFacts {
   readonly images: ReadonlyMap<string, (spec: ServiceSpec) => ServiceSpec>;
   /** Seccomp profiles by service name. */
   readonly profiles: ReadonlyMap<string, Uint8Array>;
+  readonly cluster?: ClusterSpec | undefined;
 }
 
 /** Returns the steps in execution order, dependencies first. */
@@ -71,7 +73,7 @@ export function planServices(
   const changed = new Set<string>();
   const steps = orderServices(services, facts.present).map((wanted): ServiceStep => {
     const step = planService(wanted, facts, changed);
-    if (step.kind === "keep") return planCredentials(step, facts);
+    if (step.kind === "keep") return planUnstated(planCredentials(step, facts), facts);
     changed.add(wanted.name);
     return { ...step, spec: withOwedRestarts(step.spec, dependents.get(wanted.name) ?? []) };
   });
@@ -185,6 +187,18 @@ function planCredentials(
   return { ...step, kind: "update", spec: { ...spec, task }, changes };
 }
 
+/** Records which update settings the files state, where equal values hide that. No task or dependent restarts. */
+function planUnstated(step: ServiceStep, facts: ServiceFacts): ServiceStep {
+  if (step.kind !== "keep" || !hasSafeUpdates(step.service.spec, facts.cluster)) return step;
+  const wanted = toSpec(step.wanted, facts);
+  const unstated = listUnstated(wanted);
+  if (unstated.join() === listUnstated(step.service.spec).join()) return step;
+  const { rollback, update } = wanted;
+  const spec = withUnstated({ ...step.service.spec, update, rollback }, unstated, facts.cluster);
+  const changes = { fields: ["update settings"], replacesTasks: false };
+  return { ...step, kind: "update", spec, changes };
+}
+
 /** Returns the same object unless the wanted spec has different credentials. */
 function withCredentials(task: TaskSpec, wanted: ServiceSpec): TaskSpec {
   const { container } = task;
@@ -196,7 +210,7 @@ function withCredentials(task: TaskSpec, wanted: ServiceSpec): TaskSpec {
 
 function toSpec(wanted: StackService, facts: ServiceFacts): ServiceSpec {
   const parts = listParts(wanted);
-  return joinService(
+  const whole = joinService(
     parts.map(({ role, service }) => {
       const spec = toPartSpec(service, facts);
       const before = facts.present.get(service.name)?.spec;
@@ -206,6 +220,7 @@ function toSpec(wanted: StackService, facts: ServiceFacts): ServiceSpec {
       };
     }),
   );
+  return withUnstated(whole, wanted.unstated ?? [], facts.cluster);
 }
 
 /** Releases up to 0.4.0 ignore ports on the bridge network. The same file must not restart a service and expose it. */

@@ -34,6 +34,7 @@ const harmless: readonly string[] = [
     "pre-deploy",
     "pre-deploy-timeout",
     "restart-max-delay",
+    "safe-updates",
   ],
   ...["update-canary", "update-canary-weight", "update-promote-after"],
   ...[
@@ -141,5 +142,6 @@ export const serviceLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map
   // All services share one queue of backups.
   unless(backupTimeoutPolicy, (spanMs) => spanMs > 48 * 3_600_000, "a time limit above 48h"),
   [serviceMarkers.restartDependents, allowed],
+  [serviceMarkers.unstated, allowed],
   [serviceMarkers.pod, allowed],
 ]);

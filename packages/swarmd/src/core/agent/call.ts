@@ -24,7 +24,7 @@ export interface Observation {
 export type CallOutcome =
   | {
       readonly type: "done";
-      /** Set for `wait`, and for `awaitRecovery` unless the task is healthy again. */
+      /** Set for `wait`, and for `awaitRecovery` unless the task is healthy again. Set for `start` if the task has ended during its proof. */
       readonly exit?: {
         readonly exitCode: number;
         readonly cause?: string | undefined;

@@ -14,6 +14,7 @@ import {
   unhealthyMessage,
   unhealthyMsMax,
 } from "@swarmkit/spec/health";
+import { provedMessage, readProof } from "@swarmkit/spec/proof";
 import { wireTexts } from "@swarmkit/spec/text";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
@@ -263,7 +264,7 @@ export class TaskMachine {
         this.#moveTo("READY", { message: "prepared" }, now);
         return;
       case "start":
-        this.#moveTo("RUNNING", { message: "started", observed }, now);
+        this.#onStarted(outcome, now);
         return;
       case "restart":
       case "shutdown":
@@ -303,6 +304,17 @@ export class TaskMachine {
       case "update":
         return;
     }
+  }
+
+  /** A task that has ended during its proof is never reported as running, but ends like one that was. */
+  #onStarted(outcome: CallOutcome & { type: "done" }, now: Millis): void {
+    if (outcome.exit === undefined) {
+      const message = readProof(this.#task) === undefined ? "started" : provedMessage;
+      this.#moveTo("RUNNING", { message, observed: outcome.observed }, now);
+      return;
+    }
+    this.#task = { ...this.#task, status: { ...this.#task.status, message: "started" } };
+    this.#onDone("wait", outcome, now);
   }
 
   #onRecovered(now: Millis): void {

@@ -83,5 +83,5 @@ test("an update stops first even if the swarm does not assign the fixed address"
   const service = aService({
     spec: { task: onLan("a", "10.1.0.5").spec, update: { order: "START_FIRST" } },
   });
-  expect(stopsFirst(harness.view, service, planUpdate(service))).toBe(true);
+  expect(stopsFirst(harness.view, service, planUpdate(harness.view, service))).toBe(true);
 });

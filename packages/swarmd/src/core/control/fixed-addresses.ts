@@ -22,6 +22,8 @@ import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { listVersions } from "@swarmkit/spec/in-force";
 import { knownAddressesOf } from "@swarmkit/spec/overlay";
 import { isCronJob } from "@swarmkit/spec/releases";
+import { findCluster } from "@swarmkit/spec/swarm-state";
+import { findFailureAction } from "@swarmkit/spec/update-rules";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { fixedAttachmentsOf, isFixed, reservedAttachmentsOf } from "../model/fixed-addresses.ts";
 import type { ReadView } from "../store/types.ts";
@@ -111,7 +113,7 @@ function findReservation(
 /** A manual rollback is checked when it is requested, so only an automatic one keeps previous addresses from other services. */
 function listUnreleased(service: Service, view: ReadView): readonly NetworkAttachmentConfig[] {
   const held = listVersions(view, service).flatMap(({ spec }) => fixedAttachmentsOf(spec));
-  if (service.spec.update?.failureAction !== "ROLLBACK") return held;
+  if (findFailureAction(service, findCluster(view)?.spec) !== "ROLLBACK") return held;
   // An update has no status until it starts, as in a dry run. Its old task is still wanted then.
   const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
   return [

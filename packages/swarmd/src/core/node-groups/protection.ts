@@ -64,7 +64,10 @@ export class Protection {
         return `runs ${name}, whose update has not finished`;
       if (task.spec.container?.mounts.some(isWritableBind))
         return `runs ${name}, which can write to a host directory`;
-      if (!startsFirst(this.#view, service, task) && budgetOf(service) >= replicasOf(service))
+      if (
+        !startsFirst(this.#view, service, task) &&
+        budgetOf(this.#view, service) >= replicasOf(service)
+      )
         return `runs ${name}, which a drain would interrupt`;
     }
     return undefined;

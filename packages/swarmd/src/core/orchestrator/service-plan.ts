@@ -12,6 +12,7 @@ import { lacksVersion } from "./held-versions.ts";
 import type { Instance } from "./instance.ts";
 import type { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { mayRun } from "./task-health.ts";
+import { requireProof } from "./update/proofs.ts";
 import { discardTask, setDesiredState } from "./writes.ts";
 
 export interface ServicePlan {
@@ -105,10 +106,14 @@ export function carryOut(
     });
   }
   const cluster = findCluster(store);
+  // Replicas that a release adds must not serve an unproved version either. The updater has written its status by now.
+  const latest = plan.added.length > 0 && service ? store.get("service", service.id) : undefined;
+  const mark = latest && requireProof(store, latest, () => plan.kept.flat());
   for (const { instance, waitsForStop } of plan.added) {
     if (service === undefined || lacksVersion(store, service)) break;
     const version = findVersionFor(store, service, instance);
-    const task = newTask({ ...instance, id: newTaskId(), service: version, cluster, now });
+    const plain = newTask({ ...instance, id: newTaskId(), service: version, cluster, now });
+    const task = mark?.(plain) ?? plain;
     addTask(waitsForStop ? { ...task, desiredState: "READY" } : task, store, now);
     if (waitsForStop)
       restarts.delayStart({ taskId: task.id, instance, delayMs: 0, waitsForStop }, now);

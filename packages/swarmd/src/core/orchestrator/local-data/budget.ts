@@ -20,17 +20,20 @@ export interface Headroom {
   readonly changesAt: Millis | undefined;
 }
 
-export function budgetOf(service: Service): number {
+export function budgetOf(view: ReadView, service: Service): number {
   const budget = readPolicy(maxUnavailablePolicy, service.spec);
-  if (budget === "auto") return planUpdate(service).parallelism;
+  if (budget === "auto") return planUpdate(view, service).parallelism;
   if (!budget.isPercent) return budget.amount;
   return Math.max(1, Math.floor((replicasOf(service) * budget.amount) / 100));
 }
 
 /** A task that holds a single-writer cluster volume must stop before its replacement can be scheduled. */
 export function startsFirst(view: ReadView, service: Service, task: Task): boolean {
+  const plan = planUpdate(view, inForce(view, service));
+  // Only an update can make room for a start-first that the user has not asked for.
   return (
-    !stopsFirst(view, service, planUpdate(inForce(view, service))) &&
+    plan.order === "START_FIRST" &&
+    !stopsFirst(view, service, plan) &&
     !sharesVolume(view, task, task)
   );
 }
@@ -40,7 +43,7 @@ export function findHeadroom(view: ReadView, service: Service, now: Millis): Hea
   // The update has a budget of its own, and replaces the tasks anyway.
   if (isUpdateUnderWay(service)) return { stops: 0, starts: 0, changesAt: undefined };
   const whole = inForce(view, service);
-  const { monitorMs } = planUpdate(whole);
+  const { monitorMs } = planUpdate(view, whole);
   const all = view.find("task", { by: "service", serviceId: service.id });
   const provenAts: Millis[] = [];
   let [moving, unavailable] = [0, 0];
@@ -55,7 +58,7 @@ export function findHeadroom(view: ReadView, service: Service, now: Millis): Hea
     // A slot that has never had a node has lost nothing.
     else if (wanted.length > 0 && serving.length === 0 && tasks.some(isPlaced)) unavailable += 1;
   }
-  const starts = budgetOf(whole) - moving;
+  const starts = budgetOf(view, whole) - moving;
   return { stops: starts - unavailable, starts, changesAt: earliest(provenAts) };
 }
 

@@ -70,7 +70,7 @@ function tendCanaries(
   hold: HoldRecord,
   now: Millis,
 ): Millis | undefined {
-  const { failureAction, maxFailureRatio } = planUpdate(service);
+  const { failureAction, maxFailureRatio } = planUpdate(store, service);
   const failed = findCrashedCanaries(store, service, hold);
   const [first] = failed;
   if (

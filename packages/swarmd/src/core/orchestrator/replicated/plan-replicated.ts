@@ -6,12 +6,14 @@ import type { Millis } from "../../lib/time.ts";
 import { listZones } from "../../model/spread-labels.ts";
 import { findHold } from "../../records/holds.ts";
 import type { ReadView } from "../../store/types.ts";
+import { isTaskDirtyIn } from "../dirty-slots.ts";
 import {
   type Addition,
   type FindStanding,
   planAddition,
   type ServicePlan,
 } from "../service-plan.ts";
+import { takesTraffic } from "../task-health.ts";
 import { isRecovering, orderByWorth, type Slot, slotNumber } from "./scale-down.ts";
 
 /**
@@ -63,12 +65,20 @@ export function planReplicated(
   };
 }
 
-/** Keeping nothing but canaries would release a held version to all users. */
+/**
+ * Keeping nothing but canaries would release a held version to all users. A rollback removes the replicas that the
+ * failed version has added, rather than those that still serve.
+ */
 function withProvenFirst(
   view: ReadView,
   service: Service,
   ranked: readonly Slot[],
 ): readonly Slot[] {
+  if (service.updateStatus?.state === "ROLLBACK_STARTED") {
+    const serves = (slot: Slot): boolean =>
+      slot.some((task) => takesTraffic(view, task) && !isTaskDirtyIn(view, service, task));
+    return [...ranked.filter(serves), ...ranked.filter((slot) => !serves(slot))];
+  }
   if (findHold(view, service) === undefined) return ranked;
   const proven = ranked.find(([task]) => task !== undefined && isPinned(view, service, task));
   return proven === undefined ? ranked : [proven, ...ranked.filter((slot) => slot !== proven)];

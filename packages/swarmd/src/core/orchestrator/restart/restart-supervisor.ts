@@ -34,6 +34,7 @@ import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
 import { isDone, isNodeLost, needsRestart } from "../task-health.ts";
+import { requireProof } from "../update/proofs.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
 import { planBackOff } from "./back-off.ts";
 import { type DelayedStart, DelayedStarts } from "./delayed-starts.ts";
@@ -73,7 +74,10 @@ export class RestartSupervisor {
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
     const marker = inheritMarker(transaction, task, shutDownFailed(transaction, others));
-    const plain = withFailureOf(task, this.newReadyTask(transaction, instance, service, now));
+    const mark = requireProof(transaction, service, () =>
+      transaction.find("task", { by: "service", serviceId: service.id }),
+    );
+    const plain = withFailureOf(task, mark(this.newReadyTask(transaction, instance, service, now)));
     const moved = marker === undefined ? plain : withMoveMarker(plain, marker);
     const version = findVersionFor(transaction, service, instance);
     const isCrash = !endedWhileLost && !isNodesFault(transaction, task);
@@ -98,7 +102,7 @@ export class RestartSupervisor {
   startBeside(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
     const successor = this.newReadyTask(transaction, instanceOf(task, service), service, now);
     createTask(transaction, {
-      ...withMoveMarker(successor, "start-first"),
+      ...withMoveMarker(requireProof(transaction, service, () => [task])(successor), "start-first"),
       desiredState: "RUNNING",
     });
   }

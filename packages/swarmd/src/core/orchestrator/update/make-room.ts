@@ -26,13 +26,14 @@ export function makeRoom(
   service: Service,
   task: Task,
   now: Millis,
+  yieldsResources: boolean,
 ): Room | undefined {
   // The scheduler has not tried to place the task yet.
   if (task.status.err === "" || awaitedServicesOf(task).length > 0) return undefined;
   const others = findInstanceTasks(store, instanceOf(task, service)).filter(
     (other) => other.id !== task.id && isWanted(other),
   );
-  if (!others.some((old) => needsPlaceOf(store, task, old))) return undefined;
+  if (!others.some((old) => needsPlaceOf(store, task, old, yieldsResources))) return undefined;
   if (now < creationTime(task) + stopWaitMsMax) {
     const tasks = store.find("task", { by: "service", serviceId: service.id });
     // A task that the update replaced earlier may be about to free its resources.

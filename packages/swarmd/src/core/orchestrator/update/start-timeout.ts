@@ -1,6 +1,7 @@
 // Limits how long an update waits for a new task to start. SwarmKit waits forever, so one unschedulable task blocks the
 // whole update.
 import type { Service, Task } from "@swarmkit/proto/types";
+import { readProof } from "@swarmkit/spec/proof";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { creationTime } from "../../model/task-time.ts";
@@ -31,7 +32,8 @@ export class StartTimeout {
       startedAt === undefined ? 0 : fromTimestamp(startedAt),
       this.#heldAt.get(task.id) ?? 0,
     );
-    return since + (isPlaced(task) ? startWaitMsMax : placementWaitMsMax);
+    if (!isPlaced(task)) return since + placementWaitMsMax;
+    return since + startWaitMsMax + (readProof(task)?.periodMs ?? 0);
   }
 }
 

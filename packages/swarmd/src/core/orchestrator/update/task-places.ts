@@ -57,9 +57,14 @@ function hadNoPlace(view: ReadView, task: Task): boolean {
 /**
  * Whether a new task could run instead of the old one but not alongside it: they publish the same host port, the node
  * is at its replica limit, they share a volume that allows only one user, or the node with their local volumes is
- * full. A start-first update would then wait forever.
+ * full. A start-first update would then wait forever. With `yieldsResources`, any full node counts.
  */
-export function needsPlaceOf(view: ReadView, task: Task, old: Task): boolean {
+export function needsPlaceOf(
+  view: ReadView,
+  task: Task,
+  old: Task,
+  yieldsResources = false,
+): boolean {
   const node = view.get("node", old.nodeId);
   if (node === undefined || !takesTasks(node)) return false;
   if (isTerminal(old.status.state) || !meetsConstraints(task.spec, node)) return false;
@@ -68,13 +73,17 @@ export function needsPlaceOf(view: ReadView, task: Task, old: Task): boolean {
     sharesPort(task, old) ||
     sharesVolume(view, task, old) ||
     isCountedOut(view, task, old);
-  if (!isInTheWay) return false;
+  if (!isInTheWay && !yieldsResources) return false;
   const allowance = new NodeAllowance(node.description?.resources);
   for (const other of view.find("task", { by: "node", nodeId: node.id })) {
     const isThere = other.id !== old.id && isPlaced(other) && !isTerminal(other.status.state);
     if (isThere) allowance.claim(other);
   }
-  return allowance.claim(task);
+  if (!allowance.claim(task)) return false;
+  // If both fit, the task is waiting for something else, and stopping the old one would not help.
+  const hasDevices = (it: Task): boolean =>
+    Boolean(it.spec.resources?.reservations?.generic.length);
+  return isInTheWay || !allowance.claim(old) || (hasDevices(task) && hasDevices(old));
 }
 
 function sharesPort(task: Task, old: Task): boolean {

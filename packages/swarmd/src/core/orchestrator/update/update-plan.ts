@@ -1,15 +1,12 @@
-import type {
-  Service,
-  Task,
-  UpdateConfigFailureAction,
-  UpdateConfigUpdateOrder,
-} from "@swarmkit/proto/types";
+import type { Service, Task, UpdateConfigFailureAction } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
 import { hasSoleWriter } from "@swarmkit/spec/data-model";
 import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { hasStarted } from "@swarmkit/spec/local-data";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import { wireTexts } from "@swarmkit/spec/text";
+import { findFailureAction, findOrder, hasSafeUpdates } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
 import { hasLeases } from "../../records/slot-leases.ts";
@@ -26,10 +23,12 @@ export interface UpdatePlan {
   /** The delay after updating one slot before the next one starts. */
   readonly delayMs: Millis;
   /** As configured. `stopsFirst` gives the effective order. */
-  readonly order: UpdateConfigUpdateOrder;
+  readonly order: ReturnType<typeof findOrder>;
   readonly failureAction: UpdateConfigFailureAction;
   /** A task that terminates within this time after starting counts as an update failure. */
   readonly monitorMs: Millis;
+  /** How long a new task without a health check must stay up to prove its version. Undefined without safe updates. */
+  readonly proofMs: Millis | undefined;
   /** The ratio of failures to updated slots above which the failure action is taken, from 0 to 1. */
   readonly maxFailureRatio: number;
 }
@@ -38,7 +37,8 @@ export interface UpdatePlan {
  * Returns the settings for the service's update, or for its rollback if one is in progress. Defaults apply if the
  * service has no configuration. A parallelism of 0 replaces all slots at once.
  */
-export function planUpdate(service: Service): UpdatePlan {
+export function planUpdate(view: ReadView, service: Service): UpdatePlan {
+  const cluster = findCluster(view)?.spec;
   const isRollback = service.updateStatus?.state === "ROLLBACK_STARTED";
   const config = (isRollback ? service.spec.rollback : service.spec.update) ?? defaultUpdateConfig;
   const delayMs = fromDuration(config.delay);
@@ -48,8 +48,9 @@ export function planUpdate(service: Service): UpdatePlan {
     isRollback,
     parallelism: config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism,
     delayMs,
-    order: config.order,
-    failureAction: config.failureAction,
+    order: findOrder(service, cluster, isRollback),
+    failureAction: isRollback ? config.failureAction : findFailureAction(service, cluster),
+    proofMs: hasSafeUpdates(service.spec, cluster) ? monitorMs : undefined,
     monitorMs: delayMs >= monitorMs ? delayMs + monitorMarginMs : monitorMs,
     maxFailureRatio: config.maxFailureRatio,
   };

@@ -14,6 +14,7 @@ import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isRunning } from "../task-health.ts";
 import { setDesiredState } from "../writes.ts";
+import { hasProof, isUnproved, proofCheckMs } from "./proofs.ts";
 import { settleInstance } from "./settle-instance.ts";
 import { findOvertaken } from "./slot-tasks.ts";
 import { isPlaced } from "./task-places.ts";
@@ -45,7 +46,11 @@ export class UpdateSupervisor {
     // A slot that is unrouted, or that a move has taken down, goes first, so that it counts toward the update's parallelism.
     const isDown = (tasks: readonly Task[]): boolean =>
       tasks.every((task) => isIncoming(task) || isUnrouted(task));
-    for (const tasks of [...slots.filter(isDown), ...slots.filter((slot) => !isDown(slot))]) {
+    // So does a slot whose new task was proving itself under the previous leader.
+    const isFirst = (tasks: readonly Task[]): boolean =>
+      isDown(tasks) ||
+      (tasks.length > 1 && tasks.some((it) => hasProof(it) && !isTaskDirtyIn(store, service, it)));
+    for (const tasks of [...slots.filter(isFirst), ...slots.filter((slot) => !isFirst(slot))]) {
       const [first] = tasks;
       if (first === undefined) continue;
       if (!isSlotDirty(store, service, tasks)) clean.push(first);
@@ -72,14 +77,18 @@ export class UpdateSupervisor {
     }
     if (isUpdatePaused(service)) return;
     const isUpdate = dirty.length > 0 || isUpdateUnderWay(service);
-    const begun = isUpdate ? findBegun(store, service, slots) : [];
+    const plan = planUpdate(store, service);
+    const isStarting = (task: Task): boolean =>
+      compareTaskStates(task.status.state, "RUNNING") < 0 ||
+      isUnproved(store, task, plan.proofMs, now);
+    const begun = isUpdate ? findBegun(store, service, slots, isStarting) : [];
     if (dirty.length + begun.length === 0) {
       if (isUpdateUnderWay(service)) this.#writeCompleted(store, service.id, now);
       return;
     }
     this.#writeStarted(store, service.id, now);
     const restarts = this.#restarts;
-    const updater = new Updater({ service, restarts });
+    const updater = new Updater({ service, plan, restarts });
     updater.resume(store, begun, clean, now);
     updater.include(dirty);
     this.#updaters.set(service.id, updater);
@@ -90,8 +99,9 @@ export class UpdateSupervisor {
   /** Called when a task starts running, to leave only one running task in its slot. */
   settle(store: Batch, service: Service, task: Task, now: Millis): void {
     if (task.status.state !== "RUNNING") return;
-    if (isUpdatePaused(service)) this.#lateSettlements.add(service, task, now);
-    else settleInstance(store, service, task.id);
+    const late = isUpdatePaused(service) ? task : findUnproved(store, service, task, now);
+    if (late === undefined) settleInstance(store, service, task.id);
+    else this.#lateSettlements.add(store, service, late, now);
   }
 
   /** Cancels the service's update, without undoing the changes that it has made. */
@@ -155,8 +165,15 @@ export class UpdateSupervisor {
   }
 }
 
+/** Returns the running task of this task's slot that the leader must still wait for, because its node ignores proofs. */
+function findUnproved(view: ReadView, service: Service, task: Task, now: Millis): Task | undefined {
+  return findInstanceTasks(view, instanceOf(task, service)).find(
+    (it) => hasProof(it) && isUnproved(view, it, planUpdate(view, service).proofMs, now),
+  );
+}
+
 /**
- * Finds the replacement tasks that an update has created but that are not running yet, so that a resumed update waits
+ * Finds the replacement tasks that an update has created but that are still starting, so that a resumed update waits
  * for them. Otherwise every leader change or scaling operation would start another slot and exceed the update's
  * parallelism, as it does in SwarmKit.
  */
@@ -164,11 +181,12 @@ function findBegun(
   view: ReadView,
   service: Service,
   slots: readonly (readonly Task[])[],
+  isStarting: (task: Task) => boolean,
 ): readonly Task[] {
   return slots.flatMap((tasks) => {
     // While the slot's own task runs, a move waits for the update, so the update must not wait for the move.
     const task = tasks.find((other) => !isHeld(other)) ?? tasks[0];
-    if (task === undefined || compareTaskStates(task.status.state, "RUNNING") >= 0) return [];
+    if (task === undefined || !isStarting(task)) return [];
     if (isSlotDirty(view, service, tasks)) return [];
     // The replaced task may already be deleted, or may have an even older spec that matches the current one.
     const hadSlot = task.slot > 0 && task.slot <= (service.previousSpec?.replicated?.replicas ?? 0);
@@ -180,15 +198,16 @@ function findBegun(
 /**
  * Delays stopping the old task when both the old and the new task of a slot are running during a paused update. The new
  * version has already failed once, so the old task is kept until the new one has run for the monitor period. Otherwise
- * a version that runs only briefly would take down one healthy task after another while the update is paused.
+ * a version that runs only briefly would take down one healthy task after another while the update is paused. The same wait
+ * stands in for a proof that the new task's node has ignored.
  */
 class LateSettlements {
   /** Keyed by the new task's ID. */
   readonly #deadlines = new DeadlineQueue();
 
   /** Schedules the settlement for a task that is running. */
-  add(service: Service, task: Task, now: Millis): void {
-    const { monitorMs } = planUpdate(service);
+  add(view: ReadView, service: Service, task: Task, now: Millis): void {
+    const { monitorMs } = planUpdate(view, service);
     this.#deadlines.set(task.id, Math.max(now, statusTime(task) + monitorMs));
   }
 
@@ -196,7 +215,9 @@ class LateSettlements {
     for (const taskId of this.#deadlines.takeDue(now)) {
       const task = store.get("task", taskId);
       const service = task && store.get("service", task.serviceId);
-      if (service !== undefined) settleInstance(store, service, taskId);
+      if (task === undefined || service === undefined) continue;
+      if (findUnproved(store, service, task, now)) this.#deadlines.set(taskId, now + proofCheckMs);
+      else settleInstance(store, service, taskId);
     }
   }
 

@@ -4,6 +4,8 @@
 // Slots with unscheduled tasks are replaced first, all at once, and the update does not wait for them. Any available
 // capacity therefore goes to the new version (see `slot-places.ts`).
 //
+// With safe updates, a slot also waits until its new task has proved itself (see `proofs.ts`).
+//
 // When all slots are done, the update monitors for failures for a while and then completes. Each slot is checked when
 // it is reached, so one that has been removed or is already up to date is skipped. A new spec ends the updater, and the
 // next updater resumes from the current state.
@@ -22,8 +24,10 @@ import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
 import { hasStoppedSpared, shouldPullFirst } from "../restart/pull-first.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+import { isRunning } from "../task-health.ts";
 import { createTask } from "../writes.ts";
 import { makeRoom } from "./make-room.ts";
+import { hasProof, isUnproved, proofCheckMs, requireProof } from "./proofs.ts";
 import { settleInstance } from "./settle-instance.ts";
 import { SlotPlaces } from "./slot-places.ts";
 import { findReusable, shutDownOthers } from "./slot-tasks.ts";
@@ -42,6 +46,7 @@ import { runsOnce, type TaskChange, WatchedTasks } from "./watched-tasks.ts";
 
 export interface UpdaterOptions {
   readonly service: Service;
+  readonly plan: UpdatePlan;
   readonly restarts: RestartSupervisor;
 }
 
@@ -71,13 +76,18 @@ export class Updater {
   #failures = 0;
   /** Whether any task of the new version has started. Until one has, the update also waits for unscheduled tasks. */
   #hasRun = false;
+  /** Whether any task of the new version has proved itself. */
+  #hasProved: boolean;
+  /** With safe updates, when the last new task started. Its proof counts toward the final monitor period. */
+  #lastStartAt: Millis | undefined;
   #monitorUntil: Millis | undefined;
   #isOver = false;
 
   constructor(options: UpdaterOptions) {
     this.#spec = options.service.spec;
     this.#serviceId = options.service.id;
-    this.#plan = planUpdate(options.service);
+    this.#plan = options.plan;
+    this.#hasProved = options.plan.isRollback;
     this.#watched = new WatchedTasks(this.#plan.monitorMs);
     this.#restarts = options.restarts;
   }
@@ -91,6 +101,9 @@ export class Updater {
     if (service === undefined) return;
     const world = { store, service, now };
     this.#hasRun = clean.some(({ status }) => status.state === "RUNNING");
+    this.#hasProved ||= clean.some(
+      (it) => isRunning(it) && !isUnproved(store, it, this.#plan.proofMs, now),
+    );
     for (const task of begun) {
       this.#waitFor(world, this.#slots.add(instanceOf(task, service)), task);
     }
@@ -149,7 +162,7 @@ export class Updater {
       this.#monitorUntil = undefined;
       return;
     }
-    this.#monitorUntil ??= now + this.#plan.monitorMs;
+    this.#monitorUntil ??= (this.#lastStartAt ?? now) + this.#plan.monitorMs;
     if (this.#monitorUntil <= now) this.#complete(store, now);
   }
 
@@ -226,7 +239,8 @@ export class Updater {
     }
     const isStopFirst = stopsFirst(store, service, this.#plan) || !standing.some(isPlaced);
     const reused = findReusable(store, service, standing);
-    const plain = reused ?? this.#restarts.newReadyTask(store, instance, service, now);
+    const mark = requireProof(store, service, () => standing, this.#hasProved);
+    const plain = reused ?? mark(this.#restarts.newReadyTask(store, instance, service, now));
     const isMarked =
       isStopFirst && reused === undefined && shouldPullFirst(store, service, standing);
     const task = isMarked ? withMoveMarker(plain, "pull-first") : plain;
@@ -246,10 +260,15 @@ export class Updater {
     this.#look(world, slot);
   }
 
-  #waitFor({ store, service }: World, slot: Slot, task: Task): void {
+  #waitFor(world: World, slot: Slot, task: Task): void {
+    const { store, service } = world;
     this.#places.enter(store, service, slot, task);
-    if (task.status.state !== "RUNNING")
+    if (task.status.state !== "RUNNING" || this.#mustProve(world, task))
       this.#watched.add(task.id, runsOnce(task, findInstanceTasks(store, slot.instance)));
+  }
+
+  #mustProve({ now, store }: World, task: Task): boolean {
+    return (hasProof(task) || !this.#hasProved) && isUnproved(store, task, this.#plan.proofMs, now);
   }
 
   /**
@@ -291,7 +310,15 @@ export class Updater {
       this.#checkHealth(store, task, now);
       if (this.#isOver) return;
       this.#hasRun = true;
-      this.#watched.noteStart(task.id, now);
+      const startedAt = this.#watched.noteStart(task.id, now) ?? 0;
+      const mustProve = this.#mustProve(world, task);
+      if (this.#watched.noteUnproved(task.id, mustProve) && mustProve) {
+        this.#slots.lookAt(slot, now + proofCheckMs);
+        return;
+      }
+      this.#hasProved ||= !mustProve;
+      if (this.#plan.proofMs !== undefined)
+        this.#lastStartAt = Math.max(this.#lastStartAt ?? 0, startedAt);
       settleInstance(store, service, task.id);
       this.#pause(slot, now);
       return;
@@ -314,7 +341,7 @@ export class Updater {
   /** Stops the old task if the new one needs its capacity. Returns when to check again. */
   #makeRoom({ store, service, now }: World, slot: Slot, task: Task): Millis {
     if (stopsFirst(store, service, this.#plan) || isPlaced(task)) return Number.POSITIVE_INFINITY;
-    const room = makeRoom(store, service, task, now);
+    const room = makeRoom(store, service, task, now, this.#plan.order === "preferred");
     if (room?.kind === "made") this.#places.give(slot);
     return room?.kind === "later" ? room.at : Number.POSITIVE_INFINITY;
   }
@@ -332,7 +359,11 @@ export class Updater {
 
   #fail(store: Batch, failure: UpdateFailure): void {
     this.#failures += 1;
-    const { failureAction, isRollback, maxFailureRatio } = this.#plan;
+    // The swarm may have learned of an image's VOLUME, or changed its defaults, since the update began.
+    const current = this.#findService(store);
+    const { failureAction, isRollback, maxFailureRatio } = current
+      ? planUpdate(store, current)
+      : this.#plan;
     const isBorne = this.#failures / this.#slots.size <= maxFailureRatio;
     this.#isOver = failureAction !== "CONTINUE" && !isBorne;
     store.update((transaction) => {

@@ -19,6 +19,8 @@ interface WatchedTask {
   /** When the task started running. */
   readonly startedAt?: Millis;
   readonly end?: TaskEnd;
+  /** While true, an exit is a failure, however late it is reported. */
+  readonly isUnproved?: boolean;
   /** True once the task has counted as a failure because of its health check. */
   readonly wasUnrouted?: boolean;
 }
@@ -44,10 +46,18 @@ export class WatchedTasks {
     this.#tasks.delete(taskId);
   }
 
-  /** Called whenever the task is seen running. Only the first time is recorded. */
-  noteStart(taskId: string, now: Millis): void {
+  /** Called whenever the task is seen running. Returns the first time, unless the task is not monitored. */
+  noteStart(taskId: string, now: Millis): Millis | undefined {
     const watched = this.#tasks.get(taskId);
     if (watched !== undefined) this.#tasks.set(taskId, { startedAt: now, ...watched });
+    return watched && (watched.startedAt ?? now);
+  }
+
+  /** Returns false if the task is not monitored. */
+  noteUnproved(taskId: string, isUnproved: boolean): boolean {
+    const watched = this.#tasks.get(taskId);
+    if (watched !== undefined) this.#tasks.set(taskId, { ...watched, isUnproved });
+    return watched !== undefined;
   }
 
   /** Returns true, at most once for each task, if the task is unrouted within its monitor period. */
@@ -78,7 +88,8 @@ export class WatchedTasks {
     if (watched.wasUnrouted) return "no-failure";
     if (watched.mayComplete && task.status.state === "COMPLETE") return "no-failure";
     const ranMs = now - (watched.startedAt ?? now);
-    return end === "by-itself" && ranMs <= this.#monitorMs ? "failure" : "no-failure";
+    const isEarly = watched.isUnproved || ranMs <= this.#monitorMs;
+    return end === "by-itself" && isEarly ? "failure" : "no-failure";
   }
 }
 

@@ -1,9 +1,9 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { insertDefaults, isSameTag, modeOf } from "@swarmkit/spec";
+import { isSameTag, modeOf } from "@swarmkit/spec";
 import { isIpAddress } from "@swarmkit/spec/addresses";
 import { formatFinding, readFindings } from "@swarmkit/spec/admission";
 import { keepDigestRow, readSetting } from "@swarmkit/spec/defaults";
-import { readServiceSpec, toDockerService } from "@swarmkit/spec/docker";
+import { toDockerService } from "@swarmkit/spec/docker";
 import { isPod } from "@swarmkit/spec/pods";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { imageLabel } from "@swarmkit/spec/stack";
@@ -17,11 +17,11 @@ import { isAsked, readObjectVersion } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
 import { openObject } from "./find-object.ts";
-import { readSpec } from "./read-spec.ts";
 import { chooseServiceName } from "./service-name.ts";
 import { completeService } from "./service-references.ts";
 import { findStackCommand, noteRemoval } from "./stack-commands.ts";
 import type { SwarmClient } from "./swarm-client.ts";
+import { fillDefaults, markUnstated, readService, withoutMarker } from "./unstated-settings.ts";
 
 /** From this API version on, the service list can include task counts. */
 const statusSince = 41;
@@ -52,9 +52,9 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
       method: "GET",
       path: "/services/{id}",
       answer: async (call) => {
-        const { found } = await openObject(node, call, "service");
+        const { found, swarm } = await openObject(node, call, "service");
         const isWhole = isAsked(call, "insertDefaults");
-        const shown = isWhole ? { ...found, spec: insertDefaults(found.spec) } : found;
+        const shown = isWhole ? { ...found, spec: await fillDefaults(swarm, found.spec) } : found;
         return answerJson(toDockerService(shown, undefined, call.version));
       },
     },
@@ -93,7 +93,8 @@ async function countTasks(
 
 async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer> {
   const swarm = openSwarm(node, call);
-  const read = await readSpec(call, "ServiceSpec", readServiceSpec);
+  const posted = await readService(call);
+  const read = await markUnstated(swarm, posted.spec, posted.unstated);
   const named = {
     ...read,
     annotations: { ...read.annotations, name: read.annotations.name || chooseServiceName() },
@@ -110,17 +111,13 @@ async function createService(node: DockerApiNode, call: ApiCall): Promise<Answer
 async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer> {
   const serviceVersion = readObjectVersion(call, "service");
   const { found, swarm } = await openObject(node, call, "service");
-  const read = await readSpec(
-    call,
-    "ServiceSpec",
-    readServiceSpec,
-    withoutInvalidServers(found.spec),
-  );
+  const { spec: read, unstated } = await readService(call, withoutInvalidServers(found.spec));
   const rollback = readRollback(call);
   const userAgent = call.request.headers["user-agent"];
   if (rollback === "NONE" && !isDockerCli(userAgent)) checkPodKept(read, found.spec);
-  const kept = unwrap(keepOmittedPolicies(read, found.spec, userAgent));
-  const { spec, warnings } = await completeService(kept.spec, { call, swarm, stored: found });
+  const kept = unwrap(keepOmittedPolicies(read, withoutMarker(found.spec), userAgent));
+  const marked = await markUnstated(swarm, kept.spec, unstated);
+  const { spec, warnings } = await completeService(marked, { call, swarm, stored: found });
   const response = await swarm.call("UpdateService", {
     serviceId: found.id,
     serviceVersion,

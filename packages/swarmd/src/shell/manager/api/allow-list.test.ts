@@ -188,7 +188,7 @@ describe("labels", () => {
   const harmless = words(`
     auto-rebalance autoscale backup backup-command backup-keep backup-may-lag backup-may-shrink backup-method cron cron-history cron-overlap cron-tasks
     cron-timeout cron-window cron-zone depends-on health-grace keep-digest loopback-ports max-unavailable mounts network-mode protect-data pin pre-deploy
-    pre-deploy-timeout pull replace-after restart-max-delay restore-command sticky sticky-volumes strategy update-canary
+    pre-deploy-timeout pull replace-after restart-max-delay restore-command safe-updates sticky sticky-volumes strategy update-canary
     update-canary-weight update-promote-after zone-max health-action health-restart-after stop-after backup-exclude backup-verify verify-command`);
   const namespace = { allowed: ["default"], refused: ["host", "HOST"] };
   const byValue = {
@@ -231,6 +231,7 @@ describe("labels", () => {
     expect(markers.filter((label) => !onService({ [label]: "1" }))).toEqual([
       serviceMarkers.restartDependents,
       serviceMarkers.pod,
+      serviceMarkers.unstated,
     ]);
     expect(markers.filter((label) => !onContainer({ [label]: "1" }))).toEqual([
       otherMarkers.signatures,

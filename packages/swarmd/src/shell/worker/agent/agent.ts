@@ -111,6 +111,7 @@ export class Agent {
       volumes: this.#local?.guard,
       executor,
       describe,
+      clock,
       log,
       openLeases: options.openLeases,
       beforeStart: () => this.#sweeper.settled(),

@@ -39,6 +39,7 @@ function setUp(check: string, volumes?: VolumeGuard) {
       new ControllerRunner({
         executor,
         volumes,
+        clock: systemClock,
         describe: async () => ({ hostname: "host" }),
         log: { ...silentLogger, info: note, error: note },
         finished: (_id, _call, outcome) => resolve(outcome),

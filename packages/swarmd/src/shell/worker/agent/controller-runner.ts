@@ -6,6 +6,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { leaseDurationMs } from "@swarmkit/spec/fencing";
 import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { isPod } from "@swarmkit/spec/pods";
+import { readProof } from "@swarmkit/spec/proof";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
 import { readKeepLabel } from "../../../core/container/keep-volumes.ts";
@@ -13,6 +14,7 @@ import { secretPathsOf } from "../../../core/container/task-files.ts";
 import { hideDriverOptions } from "../../../core/model/masking/driver-options.ts";
 import { maskTaskError } from "../../../core/model/masking/task-text.ts";
 import { abortReason } from "../../base/abort-reason.ts";
+import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readFiles } from "../executor/memory-files.ts";
@@ -25,6 +27,7 @@ import {
   UnhealthyError,
 } from "../executor/port.ts";
 import type { LeaseRunner } from "./lease-runner.ts";
+import { proveTask } from "./prove-task.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
 
 /** Removes a task's secrets, environment values and driver options from a text. Never rejects. */
@@ -61,6 +64,7 @@ export interface VolumeGuard {
 export interface ControllerRunnerOptions {
   readonly executor: Executor;
   readonly describe: DescribeNode;
+  readonly clock: Clock;
   readonly log: Logger;
   /** Awaited before a task starts. Never rejects. */
   readonly beforeStart?: () => Promise<void>;
@@ -208,7 +212,21 @@ export class ControllerRunner {
     } else {
       await controller[call](signal);
     }
-    return undefined;
+    return call === "start" ? await this.#prove(controller, task, signal) : undefined;
+  }
+
+  async #prove(
+    controller: Controller,
+    task: Task,
+    signal: AbortSignal,
+  ): Promise<TaskExit | undefined> {
+    const { clock, executor, volumes } = this.#options;
+    const proof = readProof(task);
+    if (proof === undefined) return undefined;
+    const connect = executor.connectToTask;
+    const exit = await proveTask({ task, proof, controller, connect, clock }, signal);
+    if (exit !== undefined) await volumes?.stopped(task);
+    return exit;
   }
 
   /** A retryable error becomes the running task's error, and the next wait follows. */

@@ -60,6 +60,7 @@ test.each([0, redisExit.failed])("a deleted task is told to save once (%i)", asy
     new ControllerRunner({
       executor: { controller: () => controller } as unknown as Executor,
       describe: async () => ({ hostname: "host" }),
+      clock: systemClock,
       log: silentLogger,
       finished: (_id, _call, it) => resolve(it),
     }).run({ task: { ...running, desiredState: "RUNNING" }, call: "remove" }),

@@ -104,6 +104,7 @@ test("the finding becomes the running task's error, with its path unmasked", asy
     new ControllerRunner({
       executor: { controller: () => controller } as unknown as Executor,
       describe: async () => ({ hostname: "host" }),
+      clock: systemClock,
       log: silentLogger,
       finished: (_id, _call, it) => resolve(it),
     }).run({ task: aTask(), call: "wait" }),

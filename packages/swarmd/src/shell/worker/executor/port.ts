@@ -172,12 +172,14 @@ export interface TaskReadings {
 
 /**
  * Opens a TCP connection to a port inside a task's container. Returns the reason if the port cannot be reached, and
- * throws if the container is not serving, in which case its replacement may be.
+ * throws if the container is not serving, in which case its replacement may be. `hosts` are the addresses to try from
+ * there, by default the container's own.
  */
 export type TaskPorts = (
   container: string,
   port: number,
   signal: AbortSignal,
+  hosts?: readonly string[],
 ) => Promise<Socket | string>;
 
 /** Hands the Compose projects of this host over to the stacks of the same names. Every operation is idempotent. */
