@@ -4,6 +4,8 @@
 import type { TaskSpec } from "@swarmkit/proto/types";
 import { protectsData } from "../local-data/protection.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
+import { readPolicy } from "../policies/policy.ts";
+import { canaryPolicy } from "../policies/release-policies.ts";
 import { findHoldReason } from "../releases/holds.ts";
 import { hasProvedItself } from "../releases/proven.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -77,10 +79,11 @@ function findRunning(change: ProposedService, proposal: Proposal): ProposedServi
   return running && { ...change, ...running, staged: change.before?.spec };
 }
 
-/** Until a hook has succeeded, restarts use the last version that has proved itself. Returns that, unless it is the present one. */
+/** While a hook or a canary holds the update, restarts use the last version that has proved itself. Returns that, unless it is the present one. */
 function findProvenTask(change: ProposedService, proposal: Proposal): TaskSpec | undefined {
   const { after, before } = change;
-  if (!before?.previousSpec || !hasPreDeployHook(after)) return undefined;
+  const isHeld = hasPreDeployHook(after) || readPolicy(canaryPolicy, after).amount > 0;
+  if (!before?.previousSpec || !isHeld) return undefined;
   if (hasProvedItself(proposal.state, before, proposal.facts.nowMs ?? 0)) return undefined;
   if (findHoldReason(before) !== undefined || !replacesTasks(change)) return undefined;
   return before.previousSpec.task;
@@ -91,9 +94,10 @@ const awaitProof = "first let the present version complete its update and stay u
 function findUnproven(change: ProposedService, proposal: Proposal): readonly DataChange[] {
   const task = findProvenTask(change, proposal);
   if (task === undefined) return [];
+  const end = hasPreDeployHook(change.after) ? "hook has succeeded" : "canaries are promoted";
   return findLostData({ ...change, after: { ...change.after, task } }, proposal).map((it) => ({
     ...it,
-    reason: `if a replica restarts before the hook has succeeded, ${it.reason}`,
+    reason: `if a replica restarts before the ${end}, ${it.reason}`,
     remedy: awaitProof,
   }));
 }
@@ -102,7 +106,8 @@ function findUnproven(change: ProposedService, proposal: Proposal): readonly Dat
 function findReleaseRisks(change: ProposedService, proposal: Proposal): readonly Result[] {
   const { after, before } = change;
   // A dry run does not say which of its steps will be staged.
-  const task = proposal.isDeployment ? findProvenTask(change, proposal) : undefined;
+  const mayBeStaged = proposal.isDeployment && hasPreDeployHook(after);
+  const task = mayBeStaged ? findProvenTask(change, proposal) : undefined;
   if (!before || !task || change.isReplaced) return [];
   const proven = { ...before, spec: { ...before.spec, task }, previousSpec: undefined };
   return compare(proposal)({ ...change, before: proven, staged: after })
