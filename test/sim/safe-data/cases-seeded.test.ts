@@ -228,6 +228,16 @@ test.each([
     3000864,
     "wait 1; safe; file accept db /c=./media host=h1; flags accept solo /c=own:ro method=pause; flags yes solo /a=./media; writing file accept db rename=store; file accept db replicas=1; writing docker db /a=own; deploy yes",
   ],
+  [
+    "a returning service with a hook keeps its predecessor until its deployment has released it",
+    3010090,
+    "wait 1; safe; file accept db /a=own image=store; file accept web /a=own method=dump; file yes db hook=ok image=store; writing file yes web roles=/a=scratch; file yes db rename=store; ctl yes stack rm shop; deploy accept",
+  ],
+  [
+    "a canary takes no mount of an unfinished update from the other replicas unasked",
+    3010443,
+    "wait 1; safe; file accept db /a=anonymous replicas=3; writing file accept db /b=anonymous; flags yes db canary=1 image=store; crash db",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

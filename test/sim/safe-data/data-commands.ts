@@ -167,9 +167,11 @@ export class DataCommands {
       ...[...current, ...this.#world.listRunningMounts()].flatMap(listReturned),
     ]);
     let last: readonly [Sight, OldCopy] | undefined;
-    // A directory that contains a mount, even a read-only one, must not be offered for removal.
+    // A directory that contains a mount, even a read-only or scratch one, must not be offered for removal.
     const isAround = ({ host, source }: Sight) =>
-      current.some((it) => it.host === host && source !== "" && it.source.startsWith(`${source}/`));
+      [...current, ...this.#world.listRunningMounts()].some(
+        (it) => it.host === host && source !== "" && it.source.startsWith(`${source}/`),
+      );
     for (const sight of displaced.filter((it) => !this.#isAwaited(it) && !isAround(it))) {
       const writes = sight.writes.filter((it) => replicas.isKept(it) && !inUse.has(it));
       const has = ({ Name, Node }: OldCopy, write: string) =>

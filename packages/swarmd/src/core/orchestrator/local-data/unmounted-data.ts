@@ -14,6 +14,7 @@ import {
   roleOf,
   toSpecKey,
 } from "@swarmkit/spec/data-model";
+import { findInForce } from "@swarmkit/spec/in-force";
 import { keptOriginOf } from "@swarmkit/spec/kept-mounts";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
@@ -29,7 +30,7 @@ import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
   releaseLaterData(store, event.object.id);
-  if (event.kind === "create") forgetRemoval(store, event.object);
+  if (event.kind !== "remove") forgetRemoval(store, event.object);
   const before = event.kind === "update" ? event.old : event.object;
   if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;
   if (event.kind === "update" && isEqual(mountsOf(before), mountsOf(event.object))) return;
@@ -81,16 +82,24 @@ function releaseLaterData(store: Batch, serviceId: string): void {
   }
 }
 
-/** A service that has returned without some of its data is not asked about it again. */
+/**
+ * A service that has returned without some of its data is not asked about it again. One that is staged at its hook has
+ * yet to return, and its deployment compares it once more.
+ */
 function forgetRemoval(store: Batch, service: Service): void {
   const left = groupByService(findResources(store, unmountedRecords, "")).get(
     service.spec.annotations.name,
   );
   for (const record of left ?? []) {
-    if (!record.removed) continue;
+    if (!record.removed || !hasReturned(store, service.id)) continue;
     const key = unmountedKey(record.name, record.service);
     store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, removed: "" }));
   }
+}
+
+function hasReturned(view: ReadView, serviceId: string): boolean {
+  const service = view.get("service", serviceId);
+  return service !== undefined && findInForce(view, service).hold?.isStaged !== true;
 }
 
 const groupByService = cacheByIdentity((resources: readonly Resource[]) =>
