@@ -433,3 +433,34 @@ test("replicas that share a mount wait for a choice between exports, even with a
   expect(hostsOf(world)).toEqual([]);
   expect(await world.ctl("task why shop_db")).toContain("h1, h2 each have files there");
 });
+
+test("a move to a node without the share advises mounting it", async () => {
+  const world = await start();
+  await submit(world, { db: writer({ labels }) });
+  const { stderr } = await world.run({ line: "service move shop_db.1 h3 --no-copy" });
+  expect(stderr).toMatch(/the data is on \/\/\S+, so mount that on the node/);
+  expect(stderr).not.toMatch(/copy it|rsync/);
+});
+
+test("a node on which the task could not start cannot be chosen", async () => {
+  const world = await startWithOtherExport({ other: "1" });
+  await world.ctl(`service create -d --name x --bind ${path}:/a box`);
+  await world.wait(20_000);
+  const { exitCode, stderr } = await world.run({ line: `volume choose ${path} --node h3 --force` });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("has no such directory")]);
+});
+
+test("the advice about a share that is mounted over a task's directory leads to its files", async () => {
+  const world = await start();
+  const [{ node }, other] = world.hosts;
+  other.node.unmount("/mnt/share");
+  const share = node.unmount("/mnt/share");
+  await submit(world, { db: writer({ labels, ...on("h1") }) });
+  node.mount("/mnt/share", share);
+  await world.wait(90_000);
+  const { stdout } = await world.run({ line: "status" });
+  const [, choose = ""] = /mounted over it.*'swarmctl (.*)' before you restart/.exec(stdout) ?? [];
+  await world.ctl(choose, "service update -d --force shop_db");
+  await world.wait(30_000);
+  expect(world.read()).toEqual([{ photo: "1" }]);
+});

@@ -235,11 +235,14 @@ export function isEarlierDirectory(record: DirectoryRecord, found: string): bool
 }
 
 export function explainOtherDirectory({
+  foundIdentity,
   hostname,
   identity,
   isFile,
   path,
-}: Pick<DirectoryRecord, "hostname" | "identity" | "isFile" | "path">): {
+}: Pick<DirectoryRecord, "hostname" | "identity" | "isFile" | "path"> & {
+  readonly foundIdentity?: string;
+}): {
   readonly why: string;
   readonly remedy: string;
 } {
@@ -249,8 +252,15 @@ export function explainOtherDirectory({
       why: `${path} on ${hostname} is not the file that has had the data`,
       remedy: `if it is a configuration file, mount it with :ro; otherwise mount its disk or move the original directory back, and restart the service if it is running; if the new file has the right data, accept it with '${choose}'`,
     };
+  const why = `${path} on ${hostname} is not the directory that has had the files`;
+  const isLocal = (it: string): boolean => it.startsWith(localIdentityPrefix);
+  if (foundIdentity && isLocal(identity) && !isLocal(foundIdentity))
+    return {
+      why,
+      remedy: `a share has been mounted over it, so unmount that to see the files below; if the share has the right files, accept it with '${choose}' before you restart the service`,
+    };
   return {
-    why: `${path} on ${hostname} is not the directory that has had the files`,
+    why,
     remedy: `mount its disk or move the original back, and restart the service if it is running; if the new directory has the right files, accept it with '${choose}'`,
   };
 }

@@ -1,6 +1,11 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
-import { listDirectories, sharersOf, toData } from "@swarmkit/spec/data-model";
-import { type DirectoryRecord, hasSameShare, isOnShare } from "@swarmkit/spec/directories";
+import { listDirectories, listPathPeers, sharersOf, toData } from "@swarmkit/spec/data-model";
+import {
+  type DirectoryRecord,
+  hasSameShare,
+  hostPathOf,
+  isOnShare,
+} from "@swarmkit/spec/directories";
 import {
   containerName,
   findMountedVolume,
@@ -58,6 +63,10 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     const inspection = await (kind === "path"
       ? inspectPath(context, node, volume)
       : inspectCopy(client, node, volume));
+    if (inspection?.pathType === "missing" && (await needsDirectory(context, volume))) {
+      const why = "the node has no such directory, and the mount does not create it";
+      throw new CliError("failed", { what, why, remedy: "mount or create it on that node first" });
+    }
     const contents = (inspection && (inspection.hasFiles ? "files" : "empty")) ?? "";
     // The leader refuses a copy that is known to be empty, and a path about which its node says nothing.
     const isCandidate = kind === "path" ? contents === "files" : contents !== "empty";
@@ -69,7 +78,7 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     if (doubt) {
       const copy =
         kind === "path"
-          ? (adviseOnExport(shares, inspection?.exportPath) ??
+          ? (adviseOnExport(shares, inspection) ??
             "while nothing writes to it, make an exact copy, as with 'rsync -a --delete'")
           : await adviseOnTransfer(context, volume);
       const first = doubt.cause === "unreachable" ? "bring that node back if you can" : copy;
@@ -116,6 +125,15 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     printFindings(context, [...choice.findings, ...writers.flat()]);
   },
 });
+
+/** Whether the engine would reject a task that mounts the path while it is missing. */
+function needsDirectory({ client }: CommandContext, path: string): Promise<boolean> {
+  return readLocalData(client, (state) =>
+    listPathPeers(state, { isWritable: true, name: path })
+      .flatMap(({ service }) => service.spec.task.container?.mounts ?? [])
+      .some((it) => hostPathOf(it) === path && it.bindOptions?.createmountpoint !== true),
+  );
+}
 
 function listShares({ client }: CommandContext, path: string): Promise<readonly DirectoryRecord[]> {
   return readLocalData(client, (state) => listDirectories(state, path).filter(isOnShare));

@@ -37,8 +37,7 @@ export async function checkMovedData(
       : "";
     const copy =
       kind === "path"
-        ? (adviseOnExport(share ? [share] : [], found?.exportPath) ??
-          adviseOnChoice(name, nodeName(node)))
+        ? (adviseOnExport(share ? [share] : [], found) ?? adviseOnChoice(name, nodeName(node)))
         : "to take the current data along, omit --no-copy";
     return [
       {

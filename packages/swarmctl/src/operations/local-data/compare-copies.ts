@@ -3,6 +3,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { type DirectoryRecord, toRequestName } from "@swarmkit/spec/directories";
+import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import {
   containerName,
   findMountedVolume,
@@ -49,13 +50,19 @@ export async function findDoubt(
   return await findDifference(context, { node, name }, copy);
 }
 
-/** Returns undefined unless the node has another export. That may have another application's files, which a copy would overwrite. */
+/**
+ * Returns undefined if the node has the data's export, or files of its own. Another export may have another application's
+ * files, which a copy would overwrite.
+ */
 export function adviseOnExport(
   shares: readonly DirectoryRecord[],
-  found: string | undefined,
+  inspection: VolumeInspection | undefined,
 ): string | undefined {
+  const found = inspection?.exportPath;
   const used = shares.find((it) => it.exportPath && it.exportPath !== found)?.exportPath;
-  if (!found || !used) return undefined;
+  if (!used) return undefined;
+  if (!found)
+    return inspection?.hasFiles ? undefined : `the data is on ${used}, so mount that on the node`;
   return `the node has ${found} there, whereas the data is on ${used}, so mount that instead`;
 }
 
