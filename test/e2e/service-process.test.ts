@@ -1,8 +1,13 @@
 // Tests orchestration on a manager and two workers that run tasks as processes.
+
+import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { json } from "node:stream/consumers";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
@@ -84,6 +89,34 @@ test("a rolling update replaces one task at a time, and pauses on failure", asyn
   expect(failed.stderr).toMatch(
     /^Error: service rolled is .*, and its update is paused: task \w+ failed/m,
   );
+});
+
+test("only a receiver that has asked for them gets the masked log lines of a crash", async () => {
+  const texts: Record<string, string> = {};
+  const server = createServer(async (request, response) => {
+    texts[request.url ?? ""] ??= ((await json(request)) as { text: string }).text;
+    response.end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const mustCtl = (...words: readonly string[]) => swarm.local.mustCtl(...words);
+  for (const [name = "", ...flags] of [["plain"], ["quoting", "--log-lines"]]) {
+    const file = join(dir, name);
+    writeFileSync(file, `http://127.0.0.1:${(server.address() as AddressInfo).port}/${name}`);
+    await mustCtl("notify", "add", "--delay", "2s", "--url-file", file, ...flags, name);
+    onTestFinished(async () => void (await mustCtl("notify", "rm", name)));
+  }
+  const command = ["sh", "-c", "echo FATAL: bad token $TOKEN; exit 1"];
+  const flags = ["--detach", "--name", "crash", "--env", "TOKEN=hush-hush-hush"];
+  await mustCtl("service", "create", ...flags, "none", ...command);
+  await expect
+    .poll(() => texts, { timeout: 60_000 })
+    .toEqual({
+      "/plain": expect.stringMatching(/^crash is down.*\nWhy: .*\nWhat to do: /),
+      "/quoting": expect.stringMatching(
+        /^crash is down.*\nWhy: .*\nLog: FATAL: bad token \*{3}\nWhat to do: /,
+      ),
+    });
 });
 
 test("a killed task is replaced after the restart delay", async () => {

@@ -32,6 +32,40 @@ describe.runIf(isPossible)("task why", () => {
     );
   });
 
+  test("names the health check that a task waits for", async () => {
+    const health = ["--health-cmd", "echo not ready, $TOKEN; false", "--health-interval", "500ms"];
+    const flags = [
+      "--detach",
+      "--env",
+      "TOKEN=hush-hush-hush",
+      "--health-retries",
+      "1200",
+      ...health,
+    ];
+    await create("slow", ...flags, image, "sleep", "999");
+    // A probe causes no event.
+    const why = async () => (await hosts.local.ctl("task", "why", "slow")).stdout;
+    await expect.poll(why, { timeout: 60_000, interval: 500 }).toMatch(
+      /health check \(echo not ready, \$TOKEN; false\), whose last output was: not ready, \*{3}; it has about \d+ minutes left/,
+    );
+    await ctl("service", "rm", "slow");
+  });
+
+  test("quotes a crash's masked log, as does status", async () => {
+    const command = ["sh", "-c", "echo FATAL: bad token $TOKEN >&2; exit 1"];
+    await create("crash", "--detach", "--env", "TOKEN=hush-hush-hush", image, ...command);
+    for (const line of [["task", "why", "crash"], ["status"]])
+      await expect
+        .poll(async () => (await hosts.local.ctl(...line)).stdout, {
+          timeout: 60_000,
+          interval: 500,
+        })
+        .toMatch(
+          /^(error: )?crash is down.*\n(Task .*\n)?Why .*\nLog +: FATAL: bad token \*{3}\nWhat to do /,
+        );
+    await ctl("service", "rm", "crash");
+  });
+
   test("advises waiting for a pinned database's node, not moving it", async () => {
     const place = ["--constraint", "node.hostname==two", "--mount", "source=data,target=/data"];
     await create("db", ...place, image, "sleep", "999");

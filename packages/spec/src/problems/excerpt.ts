@@ -27,7 +27,8 @@ export function findQuotedTask(
   if (hasFailed || isUnhealthy(task.status)) return task;
   const last = findFailures(task, siblings, nowMs)?.last;
   // A rejected task has never run.
-  return last?.status.state === "REJECTED" ? undefined : last;
+  if (last !== undefined) return last.status.state === "REJECTED" ? undefined : last;
+  return task.status.state === "STARTING" ? task : undefined;
 }
 
 /** A pod's error names the sidecar or step that failed. A hook has no log, but its container has. */

@@ -264,7 +264,7 @@ function isNeeded({ spec }: Service, node: Node | undefined, { slot }: Task): bo
 
 /** Returns the task whose log belongs to the explanation. A task that has overcome its failures has none. */
 export function findExplainingTask(task: Task, facts: TaskFacts): Task | undefined {
-  const { nowMs, pendingCheck, service, siblings, tasks } = facts;
+  const { nowMs, service, siblings, tasks } = facts;
   const failures = isWanted(task) ? findFailures(task, siblings, nowMs) : undefined;
   const own =
     failures && hasOvercome(task, failures, nowMs)
@@ -275,7 +275,7 @@ export function findExplainingTask(task: Task, facts: TaskFacts): Task | undefin
   const ofUpdate = hasUpdateFailed ? findFailedInUpdate(service, tasks) : undefined;
   // The log is shown below the first reason.
   const isFirst = explainState(task, { ...facts, service: undefined }).reasons.length === 0;
-  return own ?? (pendingCheck && task) ?? (isFirst ? ofUpdate : undefined);
+  return own ?? (isFirst ? ofUpdate : undefined);
 }
 
 function offerBackup(task: Task, facts: TaskFacts): readonly Reason[] {
@@ -431,7 +431,10 @@ function explainStart(task: Task, { siblings }: TaskFacts): Reason {
       ),
     };
   }
-  const usual = "the node is pulling its image or starting its container";
+  const usual =
+    status.state === "STARTING"
+      ? "its container is starting, or has not passed the health check of its image yet"
+      : "the node is pulling its image or creating its container";
   const why = status.err || usual;
   return { why, remedy: `wait, or run 'swarmctl task inspect ${id}' to see its latest status` };
 }

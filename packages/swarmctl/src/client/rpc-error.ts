@@ -148,6 +148,12 @@ export function isOutOfSequence(error: unknown): boolean {
   return error instanceof RpcError && wireTexts.outOfSequence.parse(error.message) !== undefined;
 }
 
+/** For a request whose answer is only a detail of a report. Rethrows bugs. */
+export function skipFailure(error: unknown): undefined {
+  if (!(error instanceof RpcError || error instanceof CliError)) throw error;
+  return undefined;
+}
+
 /** Whether the manager does not implement the call, as with Go SwarmKit or an older swarmd. */
 export function isUnknownCall(error: unknown): boolean {
   return error instanceof RpcError && error.status === "UNIMPLEMENTED";

@@ -2,6 +2,7 @@
 
 import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
 import { withContainer } from "@swarmkit/spec/pods";
 import {
   Excerpt,
@@ -12,13 +13,13 @@ import {
   toExcerptRequest,
 } from "@swarmkit/spec/problems";
 import { runRecords } from "@swarmkit/spec/releases";
-import { CliError } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
-import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
+import { isUnknownCall, skipFailure } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import { newestFirst } from "../format/time.ts";
 import { hasUserRole } from "./caller-rights.ts";
 import type { CommandContext } from "./command/context.ts";
+import { loadPendingCheck } from "./task/load-pending-check.ts";
 
 /** Returns the failed task of the service's latest pre-deploy hook. */
 export async function findHookTask(
@@ -54,7 +55,7 @@ export async function quoteLastLines(context: CommandContext, task: Task): Promi
   return shown.length === 0 ? "" : `${[heading, ...shown].join("\n")}\n`;
 }
 
-/** Returns the lines that explain the task of a problem. */
+/** Returns the lines that explain the task of a problem, including the output of a health check that it waits for. */
 export async function loadExcerpt(
   context: CommandContext,
   taskId: string,
@@ -64,12 +65,17 @@ export async function loadExcerpt(
   const { task } = (await client.call("GetTask", { taskId }).catch(skipFailure)) ?? {};
   if (task === undefined) return [];
   const filters = { serviceIds: [task.serviceId] };
-  const listed = findQuotedTask(task, [], now())
+  const listed = isTerminal(task.status.state)
     ? undefined
     : await client.call("ListTasks", { filters }).catch(skipFailure);
   const siblings = listed?.tasks.filter((other) => placeOf(other) === placeOf(task)) ?? [];
   const quoted = findQuotedTask(task, siblings, now());
-  return quoted === undefined ? [] : await loadLastLines(context, quoted);
+  if (quoted === undefined) return [];
+  const [lines, check] = await Promise.all([
+    loadLastLines(context, quoted),
+    loadPendingCheck(context, quoted),
+  ]);
+  return check?.output ? [...lines, toPrintable(`(health check failed: ${check.output})`)] : lines;
 }
 
 /** Returns the end of the task's log, masked and printable. `unmasked` applies to a leader that cannot mask. */
@@ -108,9 +114,4 @@ async function readLastOutput({ client, now, pause }: CommandContext, task: Task
     stream.close();
   }
   return excerpt.text;
-}
-
-export function skipFailure(error: unknown): undefined {
-  if (!(error instanceof RpcError || error instanceof CliError)) throw error;
-  return undefined;
 }

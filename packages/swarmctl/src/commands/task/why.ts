@@ -4,12 +4,13 @@ import { adviseOnPause, chooseTask, latestTask, placeName } from "@swarmkit/spec
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
+import { skipFailure } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { formatReport } from "../../format/task-explanation.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNamedService, findTask } from "../../operations/find-object.ts";
-import { loadLastLines, skipFailure } from "../../operations/last-log-lines.ts";
+import { loadLastLines } from "../../operations/last-log-lines.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 
 export const taskWhy: AnyCommand = defineCommand<ReportFlags>({

@@ -3,10 +3,10 @@ import type { Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { excerptWaitMsMax, type PendingCheck } from "@swarmkit/spec/problems";
 import { stripColors } from "@swarmkit/spec/text";
+import { skipFailure } from "../../client/rpc-error.ts";
 import { askEngine } from "../ask-engine.ts";
 import { hasUserRole } from "../caller-rights.ts";
 import type { CommandContext } from "../command/context.ts";
-import { skipFailure } from "../last-log-lines.ts";
 
 const textLengthMax = 300;
 
