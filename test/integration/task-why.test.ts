@@ -45,9 +45,11 @@ describe.runIf(isPossible)("task why", () => {
     await create("slow", ...flags, image, "sleep", "999");
     // A probe causes no event.
     const why = async () => (await hosts.local.ctl("task", "why", "slow")).stdout;
-    await expect.poll(why, { timeout: 60_000, interval: 500 }).toMatch(
-      /health check \(echo not ready, \$TOKEN; false\), whose last output was: not ready, \*{3}; it has about \d+ minutes left/,
-    );
+    await expect
+      .poll(why, { timeout: 60_000, interval: 500 })
+      .toMatch(
+        /health check \(echo not ready, \$TOKEN; false\), whose last output was: not ready, \*{3}; it has about \d+ minutes left/,
+      );
     await ctl("service", "rm", "slow");
   });
 

@@ -1,4 +1,4 @@
-// For the ten commonest failures, the first five lines of `status` tell whether the site is up, why, and what to run.
+// For the commonest failures, the first five lines of `status` tell whether the site is up, why, and what to run.
 import { expect, test } from "vitest";
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { reportedLabels } from "../../../packages/spec/src/labels.ts";
@@ -28,6 +28,7 @@ const faults: Readonly<Record<string, Fault>> = {
     err: exited,
     log,
   },
+  unproven: { at: "RUNNING", err: exited, log },
   early: { at: "RUNNING", err: "task: exited (1) before it became healthy", log },
   missing: { at: "READY", err: "No such image: shop:missing" },
   nocommand: {
@@ -69,7 +70,9 @@ class Site extends DeployWorld {
       // A real agent's message tells a failed start from a later exit.
       agent.reports = (now) =>
         reports(now).map((it) =>
-          started.has(it.taskId) ? { ...it, status: { ...it.status, message: "started" } } : it,
+          started.has(it.taskId) || it.status.err === exited
+            ? { ...it, status: { ...it.status, message: "started" } }
+            : it,
         );
     }
     this.onStep = () => {
@@ -148,6 +151,16 @@ type Case = [
 ];
 
 const cases: readonly Case[] = [
+  [
+    "crash-rolled-back",
+    async (site) => {
+      await site.run({ line: "cluster update --defaults safe" });
+      await release("unproven", "ports: ['80:80']")(site);
+    },
+    previous,
+    'FATAL: column "discount"',
+    "task logs",
+  ],
   [
     "crash-beside-old-version",
     release("early", `${probed}, ${order("start-first")}`),

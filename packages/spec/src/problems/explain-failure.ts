@@ -263,7 +263,7 @@ export function describeEnd(task: Task): string {
   const words = lastWords(task);
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
   if (code === undefined || memberPrefix.test(words))
-    return `: ${memberPrefix.test(words) ? words : shortenPortError(words)}`;
+    return `: ${memberPrefix.test(words) ? words : shortenPortError(words).replace(/^task: /, "")}`;
   return ` with exit code ${code}${cause === undefined ? "" : ` (${cause})`}`;
 }
 

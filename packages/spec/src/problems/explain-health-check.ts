@@ -2,6 +2,8 @@
 import type { Duration, Task } from "@swarmkit/proto/types";
 import { fromDuration } from "../index.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
+import { isPod } from "../pods/members.ts";
+import { readProof } from "../releases/proof.ts";
 import { advise } from "../text/action.ts";
 import { formatSpan, toMs } from "../text/time.ts";
 import type { Reason } from "./reason.ts";
@@ -20,13 +22,13 @@ export interface PendingCheck {
   readonly retries: number;
 }
 
-/** Without `observed`, it relies on the spec, whose command it cannot mask. */
+/** Without `observed`, it relies on the spec, whose command it cannot mask, unless the task may wait for something else. */
 export function explainHealthCheck(
   task: Task,
   observed: PendingCheck | undefined,
   nowMs: number,
 ): Reason | undefined {
-  const check = observed ?? readCheck(task);
+  const check = observed ?? (isPod(task.spec) || readProof(task) ? undefined : readCheck(task));
   if (check === undefined || task.status.state !== "STARTING" || task.status.err !== "")
     return undefined;
   const { command, intervalMs, output, retries, startedAtMs, startPeriodMs } = check;
