@@ -92,6 +92,36 @@ test("a service with data needs a decision, unless the new version has never sta
   expect(reasons).toEqual([{ why: "the new version failed with exit code 1", remedy }]);
 });
 
+test("the action does not undo the update of another service's data", async () => {
+  const { act, world } = await start();
+  for (const [db, web] of [
+    ["good-1", "good-1"],
+    ["good-2", "exit-1"],
+  ]) {
+    const services = `{db: {image: "app:${db}", volumes: ["files:/data"]}, web: {image: "app:${web}"}}`;
+    const files = { "compose.yaml": `services: ${services}\nvolumes: {files: {}}` };
+    await world.run({ line: "stack deploy -c compose.yaml shop", files, answer: true });
+    world.advance(2 * minuteMs);
+  }
+  expect(await act()).toBe("service rollback shop_web");
+});
+
+test("an update that fails for lack of a node is one problem", async () => {
+  const { act, list, run, world } = await start({ replicas: 2 });
+  await run("service update -d shop_web --reserve-cpu 64");
+  world.advance(10 * minuteMs);
+  const why = expect.stringContaining("no suitable node");
+  expect(list()).toMatchObject([{ code: "update-failed", reasons: [{ why }] }]);
+  await act();
+});
+
+test("a version that crashes after its update has succeeded is offered a rollback", async () => {
+  const { act, deploy, list } = await start();
+  expect(await deploy("exit-45")).toMatchObject({ exitCode: 0 });
+  expect(list()[0].title).toBe("shop_web is down: task shop_web.1 keeps failing");
+  expect(await act()).toBe("service rollback shop_web");
+});
+
 test("two crash loops in one slot are one steady outage", async () => {
   const { deploy, list, world } = await start({ update: "{order: start-first}" });
   await deploy("unhealthy-0");

@@ -2,6 +2,7 @@
 // serve, whatever the leader believes.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import { unhealthyMsMax } from "../../../packages/spec/src/health.ts";
 import {
   findProblems,
   type Problem,
@@ -16,6 +17,8 @@ import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.
 import { DeployWorld } from "./deploy-world.ts";
 
 export const delayMs = 30_000;
+const exitError = "task: non-zero exit (1)";
+const engineLabels = { "swarmkit.ts.feature.readiness": "true" };
 
 /** A tag has the form `KIND-NUMBER`. The number of `exit` and `sick` is the seconds for which the container works. */
 function behaviorOf({ spec }: Task): readonly [kind: string, seconds: number] {
@@ -44,7 +47,7 @@ export class OutageWorld extends DeployWorld {
   constructor(seed: number, nodeCount: number) {
     super(
       seed,
-      Array.from({ length: nodeCount }, (_, index) => ({ id: `node-${index + 1}` })),
+      Array.from({ length: nodeCount }, (_, index) => ({ id: `node-${index + 1}`, engineLabels })),
     );
     const { swarm } = this;
     for (const agent of swarm.agents.values()) this.#equip(agent);
@@ -127,7 +130,10 @@ export class OutageWorld extends DeployWorld {
     agent.reports = (now) =>
       reports(now).map(({ status, taskId }) => {
         const isSick = this.#sick.has(taskId) && status?.state === "RUNNING";
-        return { taskId, status: isSick ? { ...status, message: "unhealthy" } : status };
+        if (isSick) return { taskId, status: { ...status, message: "unhealthy" } };
+        // The fake agent reports every error as one of the start.
+        const hasRun = status?.err === exitError;
+        return { taskId, status: hasRun ? { ...status, message: "started" } : status };
       });
   }
 
@@ -144,9 +150,13 @@ export class OutageWorld extends DeployWorld {
     for (const agent of this.swarm.agents.values())
       for (const [id, { state, task }] of agent.tasks) {
         const [kind] = behaviorOf(task);
-        if (state !== "RUNNING" || this.#sick.has(id) || this.#isWithin(task, kind)) continue;
+        if (state !== "RUNNING" || this.#isWithin(task, kind)) continue;
+        if (this.#sick.has(id)) {
+          if (unhealthyMsMax(task) === 0) agent.exit(id, "FAILED");
+          continue;
+        }
         if (kind === "exit") {
-          agent.setError(id, "task: non-zero exit (1)");
+          agent.setError(id, exitError);
           agent.exit(id, "FAILED");
         } else if (kind === "sick") {
           this.#sick.add(id);

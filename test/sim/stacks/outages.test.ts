@@ -47,7 +47,9 @@ class Oracle {
     if (this.shouldRun) this.#wantedAt = now;
     if (!serving.some(({ isSound }) => isSound) || now < this.blindUntil) this.#doubtedAt = now;
     const open = world.listOpen().filter(({ kind, name }) => kind === "service" && name === "web");
-    const listed = world.listProblems().filter(({ name }) => name === "web");
+    const listed = world
+      .listProblems()
+      .filter(({ code, name }) => name === "web" && code !== "data-missing");
     const state = { told: open.some(saysDown), listed: listed.some(saysDown) };
     if (now - Math.max(this.#servedAt, this.blindUntil) > tellMsMax) {
       const update = world.view.find("service", { by: "name", name: "web" })[0].updateStatus;
@@ -97,6 +99,8 @@ async function createServices(run, pick) {
     pick("", "", "--volume data:/data"),
     pick("", "", "--restart-max-delay 2m", "--restart-max-attempts 2", "--restart-delay 1s"),
     pick("", "", "", "--update-canary 1"),
+    pick("", "--health-cmd check --health-action unroute"),
+    pick("", "--publish 8080:80"),
   ];
   await run(`cluster update --defaults ${pick("safe", "docker")}`);
   const create = `service create -d --name web ${flags.filter(Boolean).join(" ")} app:good-0`;

@@ -10,6 +10,7 @@ import { findHoldReason, isCronJob } from "../releases/index.ts";
 import { advise } from "../text/action.ts";
 import { newestFirst, toMs } from "../text/time.ts";
 import {
+  blameUpdate,
   explainUpdate,
   findFailedInUpdate,
   hasCurrentSpec,
@@ -59,7 +60,8 @@ export function detectService(
     ? explainSlot(service, worst, counts, facts)
     : explainService(service, assessment, facts);
   const release = explainRelease(service, facts);
-  const isOfRelease = release?.code === "update-failed" && isExplainedByUpdate(service, assessment);
+  const isOfRelease =
+    release?.code === "update-failed" && isExplainedBy(release, service, assessment);
   const incident = { ...assessment, service, facts, slots, cause, release, isOfRelease };
   // A global service has no desired task while all of its nodes are lost or drained.
   const isIdle = isGlobal(spec) && !isJob(spec) && health === "stopped";
@@ -83,14 +85,16 @@ export function detectService(
 
 /** Scripts match the code of the cause, so the outage keeps it. */
 function reportOutage(incident: Incident): Detection<Code> | { unlisted: Detection<Code> } {
-  const { cause, isOfRelease, release, service, worst } = incident;
+  const { cause, facts, isOfRelease, release, service, slots, worst } = incident;
   const { name } = service.spec.annotations;
   const fault = worst || cause?.code === "service-not-running" ? cause : undefined;
   const failure = isOfRelease ? release : fault;
   const main = failure ?? explainWait(incident);
   const codes = [main.code, "service-down", cause?.code, release?.code] as const;
+  const tasks = slots.flatMap(({ siblings }) => siblings);
   const outage: Detection<Code> = {
     ...main,
+    reasons: main.reasons.map((reason) => blameUpdate(reason, service, tasks, facts.nowMs)),
     codes: [...new Set(codes.flatMap((code) => code ?? []))],
     id: `down/${service.id}`,
     kind: "service",
@@ -204,12 +208,17 @@ function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<C
   };
 }
 
-/** A rollback does not help a task that has no node, or a failing task of the other version. */
-function isExplainedByUpdate(service: Service, { isOfLostNode, worst }: Assessment): boolean {
+/** A rollback does not help a task of the other version, or one that has lost its place since the update failed. */
+function isExplainedBy(
+  release: Cause<Code>,
+  service: Service,
+  { isOfLostNode, worst }: Assessment,
+): boolean {
   const state = service.updateStatus?.state;
   if (state === "ROLLBACK_COMPLETED" || isOfLostNode) return false;
   if (worst === undefined) return true;
   const { task } = worst;
   const isUnplaced = task.status.state === "PENDING" && task.status.err !== "";
-  return !isUnplaced && hasCurrentSpec(service, task) === isUpdatePaused(service);
+  if (isUnplaced && release.taskId !== "") return false;
+  return hasCurrentSpec(service, task) === isUpdatePaused(service);
 }

@@ -2,9 +2,8 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { listStackRevisions } from "../deployments/records.ts";
-import { isTaskDirty, isUpdatePaused } from "../index.ts";
+import { isEqual, isTaskDirty, isUpdatePaused } from "../index.ts";
 import { hasStarted } from "../local-data/index.ts";
-import { listDataMounts } from "../local-data/local-volumes.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
 import {
   findHoldReason,
@@ -12,9 +11,10 @@ import {
   revisionRecords,
   type StackRecord,
 } from "../releases/index.ts";
+import { listWrites } from "../releases/update-rules.ts";
 import { stackOf } from "../stack/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { type Action, advise, type Remedy } from "../text/action.ts";
+import { type Action, advise, keepAction, type Remedy } from "../text/action.ts";
 import { nameSome } from "../text/names.ts";
 import { formatPast, toMs } from "../text/time.ts";
 import { describeEnd, findRemedy, hasExitedEarly } from "./explain-failure.ts";
@@ -23,6 +23,8 @@ import { phaseOf } from "./task-phase.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;
+/** For this long after an update, the new version is the likeliest cause of a crash. */
+const suspectMsMax = 60 * 60_000;
 
 /**
  * Returns at most one reason. `tasks` must include all of the service's tasks, because the update may have failed in any
@@ -39,7 +41,9 @@ export function explainUpdate(
   const hold = findHoldReason(service);
   if (hold !== undefined && hold !== "canary-failed") {
     const why = hold === "promotion" ? "update paused until the canaries are promoted" : message;
-    return [{ why, remedy: adviseOnPause(service) }];
+    const remedy = adviseOnPause(service);
+    const kind = hold === "promotion" ? "promote" : hold === "paused" ? "resume" : "job-logs";
+    return [{ why, remedy, ...keepAction({ remedy, action: { kind, name } }) }];
   }
   if (state !== "PAUSED" && !state?.startsWith("ROLLBACK")) return [];
   const failed = findFailedInUpdate(service, tasks);
@@ -69,6 +73,26 @@ export function explainUpdate(
   return [{ why: state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what, ...next }];
 }
 
+/** An update succeeds if its tasks crash only after the monitor period. `crash` explains a task that has failed since. */
+export function blameUpdate(
+  crash: Reason,
+  service: Service,
+  tasks: readonly Task[],
+  nowMs: number,
+): Reason {
+  const { previousSpec, spec, updateStatus } = service;
+  const { completedAt, state } = updateStatus ?? {};
+  const isSuspect =
+    state === "COMPLETED" &&
+    nowMs - toMs(completedAt) < suspectMsMax &&
+    previousSpec !== undefined &&
+    !isEqual(previousSpec.task.container, spec.task.container);
+  // A known cause has better advice.
+  if (!isSuspect || crash.action?.kind !== "task-logs") return crash;
+  const why = `${crash.why}; the service was updated ${formatPast(completedAt, nowMs)}`;
+  return { why, ...adviseOnFailure(service, tasks, chooseRollback(service, undefined)) };
+}
+
 export function isPausedByFailure(service: Service): boolean {
   return isUpdatePaused(service) && (findHoldReason(service)?.endsWith("-failed") ?? true);
 }
@@ -82,9 +106,18 @@ export function hasUpdateFailed(service: Service, state: SwarmState): boolean {
   return latest?.nextCause === "automatic rollback";
 }
 
+/** For the action of a failed update. Empty if a rollback of the stack would also undo the update of another service that has data. */
 export function readStackHistory(service: Service, state: SwarmState): readonly StackRecord[] {
-  const stack = stackOf(service);
-  return stack === undefined ? [] : listStackRevisions(state, stack);
+  const stack = isPausedByFailure(service) ? stackOf(service) : undefined;
+  const history = stack === undefined ? [] : listStackRevisions(state, stack);
+  const since = history[history.findLastIndex(({ outcome }) => outcome === "deployed") + 1];
+  if (since === undefined) return history;
+  const isAtRisk = (other: Service): boolean =>
+    other.id !== service.id &&
+    stackOf(other) === stack &&
+    toMs(other.updateStatus?.startedAt) >= since.createdAt &&
+    listWrites(other.spec).length > 0;
+  return state.find("service", { by: "all" }).some(isAtRisk) ? [] : history;
 }
 
 /** A new version that has started may have migrated its data, so only the user can tell whether a rollback is safe. */
@@ -93,7 +126,8 @@ export function adviseOnFailure(
   tasks: readonly Task[],
   rollback: Action,
 ): Remedy {
-  const data = listDataMounts(service.spec, true).map(({ source }) => source);
+  const writes = [service.spec, service.previousSpec ?? []].flat().flatMap(listWrites);
+  const data = [...new Set(writes.map(({ source }) => source))];
   const newest = tasks.filter((task) => hasCurrentSpec(service, task));
   if (data.length === 0 || (newest.length > 0 && !newest.some(mayHaveRun))) return advise(rollback);
   // Without the action, no UI offers the rollback as one click.

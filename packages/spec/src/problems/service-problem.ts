@@ -11,6 +11,7 @@ import { isGateway } from "../gateway/index.ts";
 import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
 import { dataLeftOn, moveRecords, slotKey } from "../local-data/index.ts";
 import { findRecord } from "../swarm-state.ts";
+import { advise } from "../text/action.ts";
 import { newestFirst, toMs } from "../text/time.ts";
 import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
 import { hasEngineError } from "./explain-engine.ts";
@@ -222,8 +223,11 @@ function explainVacancy(
     health === "starting" && counts.running + counts.starting + counts.completed === 0;
   if (!isVacant || isJob(spec) || nowMs - toMs(meta.updatedAt) < taskCreationMsMax) return [];
   const { name } = spec.annotations;
-  const remedy = `check 'swarmctl service ps ${name}' and the restart policy; 'swarmctl service update ${name} --force' starts new tasks`;
-  return [{ why: "none of its tasks is running or starting", remedy }];
+  const advice = advise(
+    { kind: "restart", name },
+    (it) => `run ${it} to start new tasks, and check the restart policy`,
+  );
+  return [{ why: "none of its tasks is running or starting", ...advice }];
 }
 
 /** Between two crashes, the task's own state looks harmless. */

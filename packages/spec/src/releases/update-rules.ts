@@ -130,7 +130,7 @@ function canRunTwice(spec: ServiceSpec): boolean {
   );
 }
 
-function listWrites(spec: ServiceSpec): readonly Mount[] {
+export function listWrites(spec: ServiceSpec): readonly Mount[] {
   const remote = (spec.task.container?.mounts ?? [])
     .filter((it) => it.type === "CLUSTER" || isRemoteVolume(it))
     .filter((it) => !it.readonly && roleOf(spec, it) !== "scratch");

@@ -1,4 +1,4 @@
-import { findRecord, listRecordsOf } from "@swarmkit/proto/records";
+import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
@@ -6,14 +6,13 @@ import {
   explainTask,
   findExplainingTask,
   hasLostData,
-  isPausedByFailure,
   listCreatedVolumes,
   placeOf,
+  readStackHistory,
   type TaskExplanation,
   type TaskFacts,
 } from "@swarmkit/spec/problems";
-import { stackRecords } from "@swarmkit/spec/releases";
-import { stackOf } from "@swarmkit/spec/stack";
+import { readSwarm } from "../../client/load-state.ts";
 import type { CommandContext } from "../command/context.ts";
 import { loadBrokenRules } from "../service/load-broken-rules.ts";
 import { loadPendingCheck } from "./load-pending-check.ts";
@@ -32,10 +31,8 @@ export async function loadFacts(
     context.client.call("ListNodes", {}),
   ]);
   const brokenRules = service && (await loadBrokenRules(context, service));
-  const stack = service && isPausedByFailure(service) ? stackOf(service) : undefined;
-  const revisions =
-    stack === undefined ? [] : await listRecordsOf(context.client, stackRecords, stack);
-  const history = revisions.map(({ record }) => record);
+  const history =
+    service && (await readSwarm(context.client, (state) => readStackHistory(service, state)));
   return { service, nodes, tasks, brokenRules, history, nowMs: context.nowMs };
 }
 
