@@ -150,6 +150,8 @@ export const layers: readonly Layer[] = [
   component("deployments", `${core}/access`, `${core}/control`),
   component("users", `${core}/access`),
   component("backups", `${core}/control`, `${core}/images`, `${core}/users`),
+  // Updates services as the Control API does, after a backup.
+  component("image-updates", `${core}/backups`, `${core}/control`, `${core}/notify`),
   component("audit", `${core}/access`, `${core}/events`),
   // The only layer that knows which components run on the leader.
   component(

@@ -99,7 +99,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   images: area(
     "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop stack-release signed-*",
-    core("images"),
+    core("image-updates images"),
     ["packages/swarmd/src/shell/worker/docker/image-"],
     shell("manager/images manager/registry"),
     spec("images"),

@@ -129,6 +129,29 @@ describe.runIf(isPossible).each(Object.entries(signingFlags))(
   },
 );
 
+test.runIf(isPossible)("an automatic update waits for the newer image's signature", async () => {
+  const sign = (image: string) =>
+    cosign.mustRun("sign", "--yes", "--key", "ours.key", ...signingFlags.bundle, image);
+  const check = async () => {
+    for (const interval of ["2h", "never", "1h"])
+      await swarm.local.mustCtl("cluster", "update", "--check-images", interval);
+  };
+  const until = (text: string) =>
+    expect
+      .poll(() => swarm.local.mustCtl("image", "outdated", "--all", "auto"), { timeout: 60_000 })
+      .toContain(text);
+  await sign(await push("auto"));
+  await check();
+  expect(await create("auto", "--auto-update")).toMatchObject({ status: 0 });
+  const newer = await push("auto", 1);
+  await check();
+  await until("it is not signed");
+  await sign(newer);
+  await check();
+  await until("current");
+  await swarm.local.mustCtl("cluster", "update", "--check-images", "never");
+});
+
 describe.runIf(isPossible)("when the registry is down", () => {
   test("a new image is rejected, and an existing service can still be changed", async () => {
     const pinned = await push("late");

@@ -21,7 +21,7 @@ const forUsers = [...forGuests, ...words("CreateLoginLink ListManagers Logout Wh
 const forViewers = [
   ...forUsers,
   ...words(`
-    CountTasks FindMissingImages GetCluster GetConfig GetGateway GetNetwork GetNode GetResource GetSecret GetService
+    CheckImages CountTasks FindMissingImages GetCluster GetConfig GetGateway GetNetwork GetNode GetResource GetSecret GetService
     GetTask GetUsage GetVolume ListBackups ListClusters ListConfigs ListEvents ListNetworks ListNodes ListResources
     ListSecrets ListServiceStatuses ListServices ListServicesInPages ListTasks ListTasksInPages ListVolumes
     ListProblems SearchLogs SubscribeLogs Watch CallEngine`),

@@ -25,6 +25,7 @@ import { listResources } from "../../packages/swarmd/src/core/control/resources.
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
+import { limitRecords, watchRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
 import {
   groupRecords,
@@ -135,6 +136,8 @@ async function readBackupRecords(
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),
     lostHistory: await read(lostHistoryRecords),
+    imageWatch: await read(watchRecords),
+    registryLimit: await read(limitRecords),
     recovery: await read(backups.recoveryRecords),
     restore: await read(backups.restoreRecords),
   };

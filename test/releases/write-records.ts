@@ -30,6 +30,7 @@ import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/reco
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
+import { limitRecords, watchRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
 import {
   groupRecords,
   machineRecords,
@@ -254,6 +255,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     periods: ["1000-2000"],
     knownHosts: ["db.1 h1@2000"],
   });
+  await writeImageWatch(client);
   const unmounted = {
     name: "former",
     service: "db",
@@ -426,4 +428,17 @@ async function ask(control: ControlCaller, method: Method, request: object): Pro
   const end = await control.ask(method, request);
   if (end.kind !== "ok") throw new Error(`${method.path} failed: ${end.message}`);
   return end.value;
+}
+
+async function writeImageWatch(client: Parameters<typeof createRecord>[0]): Promise<void> {
+  await createRecord(client, limitRecords, "registry.example:5000", { retryAt: 4e12, count: 2 });
+  await createRecord(client, watchRecords, "test-service", {
+    checks: [{ image: "app:1@sha256:1", latest: "sha256:2", error: "", failures: 0, checkedAt: 1 }],
+    barred: ["sha256:3"],
+    told: ["outdated@sha256:2"],
+    applied: ["sha256:1"],
+    failure: "a failure",
+    ticket: 2,
+    requestedAt: 3,
+  });
 }

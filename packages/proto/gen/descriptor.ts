@@ -600,11 +600,23 @@ export const messages: Readonly<Record<string, string>> = {
 1 refusals RefusedChange repeated
 2 findings Finding repeated
 3 is_reviewed bool`,
+  CheckImagesRequest: `swarmkit.extension.v1.CheckImagesRequest
+1 service_ids string repeated
+2 checks_platforms bool`,
+  CheckImagesResponse: `swarmkit.extension.v1.CheckImagesResponse
+1 images CheckedImage repeated`,
   CheckRecoveryRequest: `swarmkit.extension.v1.CheckRecoveryRequest
 1 keep_data bool`,
   CheckRecoveryResponse: `swarmkit.extension.v1.CheckRecoveryResponse
 1 findings Finding repeated
 2 kept_copies string repeated`,
+  CheckedImage: `swarmkit.extension.v1.CheckedImage
+1 service_id string
+2 container string
+3 image string
+4 state string
+5 latest string
+6 reason string`,
   ChooseCopyRequest: `swarmkit.extension.v1.ChooseCopyRequest
 1 name string
 2 node_id string

@@ -389,6 +389,14 @@ export interface Services {
     /** Returns the current status immediately. Fails with NOT_FOUND for an unknown service name. */
     readonly Check: Method<"HealthCheckRequest", "HealthCheckResponse", false, false>;
   };
+  /** Finds newer images for services. The leader serves this, because it keeps track of the registries' rate limits. */
+  readonly ImageChecks: {
+    /**
+     * Compares the images of services with what their tags point to now, using the services' stored credentials. A
+     * lookup that fails is reported in its row.
+     */
+    readonly CheckImages: Method<"CheckImagesRequest", "CheckImagesResponse", false, false>;
+  };
   /** Queries registries on behalf of clients. Every manager serves this locally. */
   readonly Images: {
     /**
@@ -798,6 +806,7 @@ export interface Rpcs {
   readonly RenewCertificate: Services["Gateway"]["RenewCertificate"];
   readonly FollowGateway: Services["GatewayNodes"]["FollowGateway"];
   readonly Check: Services["Health"]["Check"];
+  readonly CheckImages: Services["ImageChecks"]["CheckImages"];
   readonly ResolveImage: Services["Images"]["ResolveImage"];
   readonly JudgeLeftovers: Services["Leftovers"]["JudgeLeftovers"];
   readonly JudgeImages: Services["Leftovers"]["JudgeImages"];
@@ -2134,6 +2143,20 @@ export const services: Services = {
       path: "/docker.swarmkit.v1.Health/Check",
       request: "HealthCheckRequest",
       response: "HealthCheckResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  ImageChecks: {
+    CheckImages: {
+      path: "/swarmkit.extension.v1.ImageChecks/CheckImages",
+      request: "CheckImagesRequest",
+      response: "CheckImagesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -984,6 +984,22 @@ export interface CheckChangesResponse extends Message {
   readonly isReviewed: boolean;
 }
 
+/** The services to check. */
+export interface CheckImagesRequest extends Message {
+  /** Unknown services and the runs of other services are ignored. */
+  readonly serviceIds: readonly string[];
+  /**
+   * Also reads the manifests of newer images, which registries count as pulls. One that lacks a node's platform is
+   * reported as "unknown".
+   */
+  readonly checksPlatforms: boolean;
+}
+
+/** One row for each container that has an image. */
+export interface CheckImagesResponse extends Message {
+  readonly images: readonly CheckedImage[];
+}
+
 /** The recovery that the user intends. */
 export interface CheckRecoveryRequest extends Message {
   /** Keeps every copy that has files. */
@@ -996,6 +1012,21 @@ export interface CheckRecoveryResponse extends Message {
   readonly findings: readonly Finding[];
   /** The value for ResumeRecoveryRequest. */
   readonly keptCopies: readonly string[];
+}
+
+/** The result for one container of a service. */
+export interface CheckedImage extends Message {
+  readonly serviceId: string;
+  /** The name of a sidecar or a step. Empty for the main container. */
+  readonly container: string;
+  /** The reference in the service's spec. */
+  readonly image: string;
+  /** "current", "outdated", "unknown" if the lookup failed, or else "pinned", "pushed" or "unresolved". */
+  readonly state: string;
+  /** The tag's digest, if the state is "current" or "outdated". */
+  readonly latest: string;
+  /** Why the image cannot be checked, or why it is not updated automatically. */
+  readonly reason: string;
 }
 
 /** The copy to keep. */
@@ -5713,8 +5744,11 @@ export interface MessageTypes {
   readonly CheckBackupsResponse: CheckBackupsResponse;
   readonly CheckChangesRequest: CheckChangesRequest;
   readonly CheckChangesResponse: CheckChangesResponse;
+  readonly CheckImagesRequest: CheckImagesRequest;
+  readonly CheckImagesResponse: CheckImagesResponse;
   readonly CheckRecoveryRequest: CheckRecoveryRequest;
   readonly CheckRecoveryResponse: CheckRecoveryResponse;
+  readonly CheckedImage: CheckedImage;
   readonly ChooseCopyRequest: ChooseCopyRequest;
   readonly ClearMovesRequest: ClearMovesRequest;
   readonly Cluster: Cluster;

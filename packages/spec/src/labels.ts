@@ -179,6 +179,8 @@ export const resourceKinds = {
   recovery: "swarmkit.ts.recovery",
   image: "swarmkit.ts.image",
   imageTag: "swarmkit.ts.image-tag",
+  imageWatch: "swarmkit.ts.image-watch",
+  registryLimit: "swarmkit.ts.registry-limit",
   acme: "swarmkit.ts.acme",
   certificate: "swarmkit.ts.certificate",
   cron: "swarmkit.ts.cron",

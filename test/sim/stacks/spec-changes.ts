@@ -93,6 +93,7 @@ export const policyChanges: Record<string, Change> = {
   "zone-max": "1",
   "health-grace": "1m",
   "keep-digest": "true",
+  "auto-update": { rejected: "true" },
   pin: "site",
   "pre-deploy": "false again",
   "pre-deploy-timeout": "4s",

@@ -21,6 +21,7 @@ import {
   findSwappedDirectories,
   findWritersAtOldHome,
 } from "./home-rules.ts";
+import { findUnusableAutoUpdate } from "./image-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
@@ -105,6 +106,12 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "always",
     service: findUnsupportedService,
     node: findUnsupportedNode,
+  },
+  "unusable-auto-update": {
+    summary: "A service asks for automatic updates that would never happen",
+    refuses: "always",
+    key: "image",
+    service: findUnusableAutoUpdate,
   },
   "unfinished-restore": {
     summary: "A service is removed while a restore has replaced only a part of its data",

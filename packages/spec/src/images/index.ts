@@ -3,6 +3,7 @@
 export { repositoryOf } from "../image-name.ts";
 export { isPlatform } from "../platform.ts";
 export { keepImagesPolicy } from "../policies/cluster-policies.ts";
+export { autoUpdatePolicy, checkImagesPolicy } from "../policies/image-policies.ts";
 export {
   type RegistryCredentials,
   readRegistryCredentials,
@@ -41,4 +42,13 @@ export {
   tagKey,
   tagRecords,
 } from "./records.ts";
+export {
+  describeLostPlatform,
+  listServiceImages,
+  listTrackedImages,
+  type ServiceImage,
+  toLookupKey,
+  untrackedReasons,
+  withNewerImages,
+} from "./tracked.ts";
 export { findUsers, listImageUses, type StackRecords } from "./users.ts";

@@ -4,6 +4,7 @@ import { accept, refuse } from "../parse/parsed.ts";
 import { formatIpv4, parseIpv4 } from "../subnet.ts";
 import { addressPoolPolicy, subnetSizePolicy } from "./address-pool-policies.ts";
 import { defaultsPolicy } from "./defaults.ts";
+import { checkImagesPolicy } from "./image-policies.ts";
 import { logPolicies } from "./log-policies.ts";
 import { defaultStrategyPolicy } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
@@ -163,6 +164,7 @@ export const clusterPolicies: readonly Policy[] = [
   backupDirectoryPolicy,
   backupIntervalPolicy,
   backupKeepPolicy,
+  checkImagesPolicy,
   defaultsPolicy,
   defaultStickyVolumesPolicy,
   defaultStrategyPolicy,

@@ -8,6 +8,7 @@ import { containerPolicies } from "./container-policies.ts";
 import { cronPolicies } from "./cron-policies.ts";
 import { dataPolicies } from "./data-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
+import { autoUpdatePolicy } from "./image-policies.ts";
 import { placementPolicies } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { releasePolicies } from "./release-policies.ts";
@@ -101,6 +102,7 @@ export const servicePolicies: readonly Policy[] = [
   ...dataPolicies,
   ...placementPolicies,
   ...releasePolicies,
+  autoUpdatePolicy,
   ...cronPolicies,
   ...backupPolicies,
   ...containerPolicies,

@@ -20,6 +20,7 @@ const objectCommands = {
   activate: "node activate NAME",
   "add-key": "user add-key NAME",
   "back-up": "backup run NAME",
+  "check-image": "image outdated NAME",
   "disk-usage": "node df NAME",
   explain: "task why NAME",
   "inspect-node": "node inspect NAME",
@@ -37,6 +38,7 @@ const objectCommands = {
   rollback: "service rollback NAME",
   "task-logs": "task logs NAME",
   "test-receiver": "notify test NAME",
+  "update-image": "image update NAME",
 } as const;
 
 const copyCommands = {

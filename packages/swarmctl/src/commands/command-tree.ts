@@ -138,12 +138,14 @@ export const nouns: readonly Noun[] = [
   {
     name: "image",
     aliases: [],
-    summary: "Manage images that are stored in the swarm",
+    summary: "Find newer images, and manage those that are stored in the swarm",
     verbs: [
       verb("ls", async () => (await import("./image/ls.ts")).imageLs, "list"),
+      verb("outdated", async () => (await import("./image/outdated.ts")).imageOutdated),
       verb("prune", async () => (await import("./image/prune.ts")).imagePrune),
       verb("push", async () => (await import("./image/push.ts")).imagePush),
       verb("remove", async () => (await import("./image/remove.ts")).imageRemove, "rm"),
+      verb("update", async () => (await import("./image/update.ts")).imageUpdate),
     ],
   },
   {

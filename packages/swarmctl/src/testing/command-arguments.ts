@@ -47,6 +47,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "stack promote": "shop --detach",
   "stack rollback": "shop --dry-run",
   down: "host-1",
+  "image update": "web",
   "image prune": "--dry-run",
   "image push": "shop:2",
   "image remove": "shop:1",

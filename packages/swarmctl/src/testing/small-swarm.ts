@@ -220,6 +220,16 @@ export const smallSwarm: Handlers = {
   ListResources: ({ filters }) => ({
     resources: resources.filter(({ kind }) => kind === filters?.kind),
   }),
+  CheckImages: () => ({
+    images: [
+      {
+        serviceId,
+        image: `busybox:1.36@${digest}`,
+        state: "outdated",
+        latest: `sha256:${"5b0745af".repeat(8)}`,
+      },
+    ],
+  }),
   FindBlobs: () => ({}),
   RemoveImage: () => ({}),
   GetGateway: () => ({

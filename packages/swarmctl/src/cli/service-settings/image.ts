@@ -1,8 +1,13 @@
 // Settings for a service's image, its digest and registry credentials.
 
 import { getCodec } from "@swarmkit/proto";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { formatImageName, parseImageName } from "@swarmkit/spec";
+import { autoUpdatePolicy, isPushedImage } from "@swarmkit/spec/images";
+import { readPolicy } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { detail } from "../../format/details.ts";
+import { changeContainer } from "../../operations/service/change-spec.ts";
 import { findImageChange } from "../../operations/service/find-image-change.ts";
 import { textFlag, toggle } from "../flags/flag-records.ts";
 import { labels } from "./service.ts";
@@ -26,9 +31,19 @@ export const image: Setting = {
     const stack = stackOf({ spec: relabel?.(spec) ?? spec });
     const change = await findImageChange(context, { ...values, stack }, before?.task.container);
     context.tell(change.warning);
-    return change.apply;
+    const isPinned = String(values["image"]).includes("@");
+    const follows =
+      values[autoUpdatePolicy.flag] ?? readPolicy(autoUpdatePolicy, relabel?.(spec) ?? spec);
+    return isPinned && follows === true ? (given) => withoutTag(change.apply(given)) : change.apply;
   },
 };
+
+/** Automatic updates would take a tag with a digest for a resolved tag, and move the service off the user's digest. */
+function withoutTag(spec: ServiceSpec): ServiceSpec {
+  const name = parseImageName(spec.task.container?.image ?? "");
+  if (name?.digest === undefined || isPushedImage(formatImageName(name))) return spec;
+  return changeContainer(spec, { image: formatImageName({ ...name, tag: undefined }) });
+}
 
 export const noResolveImage: Setting = {
   field: "task.container.image, task.placement.platforms",

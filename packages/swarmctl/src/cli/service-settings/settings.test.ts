@@ -6,6 +6,7 @@ import { checkServicePolicies, servicePolicies } from "@swarmkit/spec/policies";
 import { expect, test } from "vitest";
 import { flagName } from "../../operations/command/define-command.ts";
 import { aService } from "../../testing/builders.ts";
+import type { Handlers } from "../../testing/fake-client.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { runSwarmctl } from "../../testing/run-swarmctl.ts";
 import { formatService } from "./format-service.ts";
@@ -91,6 +92,7 @@ const samples: Readonly<Record<string, string>> = {
   autoscale: "min=2,max=10,cpu=70",
   affinity: "service!=db",
   autoRebalance: "",
+  autoUpdate: "",
   strategy: "random",
   zoneMax: "50%",
   pin: "site",
@@ -240,9 +242,23 @@ test("a manager without the gateway gets no routes, because it would ignore them
   expect(stderr).toContain("this manager has no gateway");
 });
 
+/** Automatic updates need a resolved tag, and a swarm that checks it. */
+const checking: Handlers = {
+  ResolveImage: ({ image }) => ({ image: `${image}@sha256:${"1".repeat(64)}` }),
+  ListClusters: () => ({
+    clusters: [
+      { spec: { annotations: { name: "default", labels: { "swarmkit.ts.check-images": "1h" } } } },
+    ],
+  }),
+};
+
 async function specAfter(line: string): Promise<ServiceSpec> {
   const { calls, stderr } = await runSwarmctl(line, {
-    handlers: { ...handlers, GetGateway: () => ({}) },
+    handlers: {
+      ...handlers,
+      GetGateway: () => ({}),
+      ...(line.includes("--auto-update") && checking),
+    },
     files,
   });
   const { request } = calls.findLast(({ method }) => /^(?:Create|Update)/.test(method)) ?? {};
@@ -299,6 +315,7 @@ const emptySpec = specAfter("service create -d --name x y");
 /** What it takes for a flag to have an effect at all. */
 const neededFlags: Readonly<Record<string, string>> = {
   autoscale: "--reserve-cpu 0.1",
+  autoUpdate: "--image shop:1",
   backup: "--backup-method live",
   healthRestartAfter: "--health-action unroute",
   loopbackPorts: "--publish-add published=9090,target=90,mode=host",

@@ -3,8 +3,8 @@
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
-import { isPushedImage, repositoryOf } from "@swarmkit/spec/images";
-import { pullPolicy } from "@swarmkit/spec/policies";
+import { autoUpdatePolicy, isPushedImage, repositoryOf } from "@swarmkit/spec/images";
+import { pullPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { imageLabel, stackLabel } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
 import { toMs } from "../../format/time.ts";
@@ -170,6 +170,8 @@ function withKnownLabel(spec: ServiceSpec, known: ServiceSpec | undefined): Serv
   const [written = "", label] = [labels[imageLabel], known?.annotations.labels[imageLabel]];
   if (label === undefined || !written.includes("@") || written !== known?.task.container?.image)
     return spec;
+  // The label is what tells automatic updates that the file pins the image.
+  if (readPolicy(autoUpdatePolicy, spec)) return spec;
   return {
     ...spec,
     annotations: { ...spec.annotations, labels: { ...labels, [imageLabel]: label } },

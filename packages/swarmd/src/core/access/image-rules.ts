@@ -14,7 +14,7 @@ import {
 import { listDeployedDigests, mayStackUse } from "../images/image-owners.ts";
 import { findRecord } from "../records/records.ts";
 import { describeForeignStack } from "./field-rules.ts";
-import { ownsStack } from "./ownership.ts";
+import { ownsServiceId, ownsStack } from "./ownership.ts";
 import type { Problems, RpcRules, Scope } from "./scope.ts";
 
 const inOwnStack = {
@@ -24,6 +24,15 @@ const inOwnStack = {
 
 export const imageRules: RpcRules = {
   ResolveImage: { deployer: inOwnStack },
+  CheckImages: {
+    viewer: {},
+    deployer: {
+      check: ({ serviceIds }, scope) =>
+        serviceIds
+          .filter((id) => scope.view.get("service", id) !== undefined && !ownsServiceId(scope, id))
+          .map((id) => `service ${id} is outside the user's stacks`),
+    },
+  },
   FindBlobs: { deployer: {} },
   PushBlob: { deployer: {} },
   CommitImage: { deployer: inOwnStack },

@@ -48,6 +48,8 @@ const harmless: readonly string[] = [
   ],
   ...["backup", "backup-command", "backup-keep", "backup-may-shrink", "backup-method"],
   "backup-may-lag",
+  // It releases only the tags that the spec names, under the same rules as the deployer's own update.
+  "auto-update",
   ...["backup-exclude", "backup-verify", "restore-command", "verify-command"],
 ];
 

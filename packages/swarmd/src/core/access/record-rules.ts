@@ -123,6 +123,9 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   drain: forViewers,
   recovery: forViewers,
   volumeLocation: forViewers,
+  // The leader looks tags up with its own client certificates, which users must not get answers through.
+  imageWatch: forAdmins,
+  registryLimit: forAdmins,
   joinToken: forAdmins,
   loginRule: forAdmins,
   user: forAdmins,

@@ -52,6 +52,8 @@ export interface ControlContext {
    * spec version, because the next update would get the same one.
    */
   readonly specVersion?: Version | undefined;
+  /** The cause in the history of a service that the leader updates by itself. */
+  readonly cause?: string;
 }
 
 export function isByDeployer({ principal }: Pick<ControlContext, "principal">): boolean {

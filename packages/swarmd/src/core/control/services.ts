@@ -151,7 +151,7 @@ export function updateService(
   if (unusable !== undefined) return unusable;
   const { now } = context;
   const isReturn = isRollback || restoration !== undefined;
-  const cause = restoration?.cause ?? (isRollback ? "rollback" : "update");
+  const cause = restoration?.cause ?? context.cause ?? (isRollback ? "rollback" : "update");
   recordRevision(tx, service, { spec: changed.spec, cause, isRollback: isReturn, now });
   const held = isReturn ? skipHold(tx, changed) : holdUpdate(tx, service, changed, now);
   const meta = { ...service.meta, version: serviceVersion };

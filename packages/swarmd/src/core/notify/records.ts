@@ -68,6 +68,12 @@ export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reaso
   readonly taskId?: string;
   /** Set if the notice reports a deployment instead of a problem. Such a notice never closes. */
   readonly deployment?: Pick<StackRecord, "author" | "cause" | "message" | "number" | "outcome">;
+  /** Set if the notice reports a newer image, and likewise never closes. */
+  readonly image?: {
+    readonly state: "outdated" | "updating" | "unknown";
+    readonly tag: string;
+    readonly digest: string;
+  };
 }
 
 /** Keyed by `RECEIVER_ID/PROBLEM_KEY`. */

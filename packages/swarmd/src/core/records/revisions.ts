@@ -2,6 +2,8 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { rootAuthor } from "@swarmkit/spec/access";
 import { statusRecords } from "@swarmkit/spec/backups";
+import { autoUpdatePolicy } from "@swarmkit/spec/images";
+import { readPolicy } from "@swarmkit/spec/policies";
 import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import {
   describeCurrent,
@@ -19,6 +21,7 @@ import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
+import { barDroppedImages, watchRecords } from "./image-watch.ts";
 import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export interface Successor {
@@ -53,6 +56,9 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
     nextAuthor: tx.author,
     nextDigest,
   };
+  // A user who replaces a working image may be going back to an earlier one.
+  if (record.outcome !== "deployed" || readPolicy(autoUpdatePolicy, service.spec))
+    barDroppedImages(tx, service, next.spec);
   const key = revisionKey(service.id, current.number);
   putRecord(tx, revisionRecords, key, record, toRevisionPayload(service.spec));
   // A series of failures must not push out the revision that the tasks still run.
@@ -85,6 +91,7 @@ export function keepRevisedAt(tx: WriteTransaction, service: Service): void {
 
 export function removeRevisions(tx: WriteTransaction, serviceId: string): void {
   removeRecord(tx, revisionRecords, serviceId);
+  removeRecord(tx, watchRecords, serviceId);
   for (const key of listRecords(tx, revisionRecords, `${serviceId}/`).keys()) {
     removeRecord(tx, revisionRecords, key);
   }

@@ -84,6 +84,8 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   recovery: kept,
   image: kept,
   imageTag: kept,
+  imageWatch: kept,
+  registryLimit: kept,
   acme: kept,
   certificate: kept,
   cron: skipsRuns,

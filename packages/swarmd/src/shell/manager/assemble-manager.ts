@@ -8,6 +8,7 @@ import type { ReadView } from "../../core/store/types.ts";
 import { readPastChanges } from "../../core/watch/past-changes.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
+import { engineSocketOf } from "../base/swarmd-flags.ts";
 import type { Trust } from "../grpc/client/client.ts";
 import { LeaderConnections } from "../grpc/forward/leader-route.ts";
 import { findCertificateExpiry } from "../identity/node-identity.ts";
@@ -16,6 +17,7 @@ import { readRoot } from "../tls/root-certificate.ts";
 import { DiscoveryApi } from "./api/discovery-api.ts";
 import { EndpointApi } from "./api/endpoint-api.ts";
 import { EventApi } from "./api/event-api.ts";
+import { ImageApi } from "./api/image-api.ts";
 import { WatchApi } from "./api/watch-api.ts";
 import { AuditLog } from "./audit/audit-log.ts";
 import { RootChanges } from "./ca/root-changes.ts";
@@ -196,13 +198,15 @@ function createLeaderServices(
   options: ManagerOptions,
   parts: Pick<ManagerParts, "blobs" | "core" | "store" | "secrets">,
 ): LeaderServices {
-  const { clock, ids, security } = options;
+  const { clock, flags, ids, security } = options;
   const { core, store } = parts;
+  const mayHaveEngine = flags.executor === "auto" || flags.executor === "docker";
   return new LeaderServices({
     ...options,
     ...parts,
     managers: () => core.members(),
     facts: createServiceFacts({ core, store, clock, ids, security }),
+    images: new ImageApi(() => store.view(), mayHaveEngine ? engineSocketOf(flags) : undefined),
     backupDirectory: options.paths.backups,
     providerDirectory: options.flags.providerDir,
     isRecovered: options.flags.forceNewCluster,

@@ -1,13 +1,11 @@
 // Creates a manager's APIs. Each exists once, so its limits apply across all listeners.
 
 import { TaskCounter } from "../../core/control/task-counter.ts";
-import { engineSocketOf } from "../base/swarmd-flags.ts";
 import type { Apis } from "./api/apis.ts";
 import { BlobApi } from "./api/blob-api.ts";
 import { commitImage } from "./api/commit-image.ts";
 import { ControlApi } from "./api/control-api.ts";
 import { EngineApi } from "./api/engine-api.ts";
-import { ImageApi } from "./api/image-api.ts";
 import { JoinApi } from "./api/join-api.ts";
 import { ListApi } from "./api/list-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
@@ -21,16 +19,15 @@ import { createServiceFacts } from "./service-facts.ts";
 import type { ManagerServices } from "./services/add-services.ts";
 
 export function assembleServices(options: ManagerOptions, parts: ManagerParts): ManagerServices {
-  const { clock, flags, ids, log, prng, security } = options;
+  const { clock, ids, log, prng, security } = options;
   const { core, endpoints, leader, leaderServices, membership, roots, secrets, store } = parts;
   const facts = createServiceFacts({ core, store, clock, ids, security });
   const { authorization, controlContext: context } = facts;
-  const mayHaveEngine = flags.executor === "auto" || flags.executor === "docker";
   const wallNow = Date.now;
   const view = () => store.view();
   const counter = new TaskCounter();
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
-  const images = new ImageApi(view, mayHaveEngine ? engineSocketOf(flags) : undefined);
+  const { images } = leaderServices;
   const blobs = new BlobApi({ ...parts.blobs, view });
   const { awaitProtection, exchanges, inspectPaths, inspectPorts, requestReports } = leaderServices;
   const control = new ControlApi({
@@ -72,7 +69,6 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     }),
     gateway: new GatewayApi(store, wallNow),
     gatewayStreams: parts.gatewayStreams,
-    images,
     discovery: parts.discovery,
     users: new UserApi({ store, ids, clock, wallNow }),
     lists: new ListApi(store, counter),

@@ -186,7 +186,7 @@ test("a field of a newer protocol is refused at every depth", () => {
 
 describe("labels", () => {
   const harmless = words(`
-    auto-rebalance autoscale backup backup-command backup-keep backup-may-lag backup-may-shrink backup-method cron cron-history cron-overlap cron-tasks
+    auto-rebalance auto-update autoscale backup backup-command backup-keep backup-may-lag backup-may-shrink backup-method cron cron-history cron-overlap cron-tasks
     cron-timeout cron-window cron-zone depends-on health-grace keep-digest loopback-ports max-unavailable mounts network-mode protect-data pin pre-deploy
     pre-deploy-timeout pull replace-after restart-max-delay restore-command safe-updates sticky sticky-volumes strategy update-canary
     update-canary-weight update-promote-after zone-max health-action health-restart-after stop-after backup-exclude backup-verify verify-command`);
@@ -307,7 +307,7 @@ describe.each(["MAIN", "SIDECAR", "PRE_START", "POST_START", "PRE_STOP"])("a %s 
 });
 
 const adminKinds = words(
-  "joinToken loginRule machine nodeGroup notification openProblem receiver retiredRoot user userKey",
+  "imageWatch joinToken loginRule machine nodeGroup notification openProblem receiver registryLimit retiredRoot user userKey",
 );
 
 // By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.

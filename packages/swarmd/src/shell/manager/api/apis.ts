@@ -23,6 +23,7 @@ import type { EngineApi } from "./engine-api.ts";
 import type { EventApi } from "./event-api.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 import type { ImageApi } from "./image-api.ts";
+import type { ImageCheckApi } from "./image-check-api.ts";
 import type { JoinApi } from "./join-api.ts";
 import type { LeaseApi } from "./lease-api.ts";
 import type { ListApi } from "./list-api.ts";
@@ -54,6 +55,7 @@ export interface Apis {
   readonly exchanges: ExchangeApi;
   readonly gateway: GatewayApi;
   readonly gatewayStreams: GatewayStreams;
+  readonly imageChecks: ImageCheckApi;
   readonly images: ImageApi;
   readonly leases: LeaseApi;
   readonly listAudit: (request: ListAuditRequest) => Promise<ListAuditResponse>;

@@ -1,9 +1,10 @@
 import { hash } from "node:crypto";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, onTestFinished, test } from "vitest";
+import { localPrincipal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { aNode, aService } from "../../../testing/builders.ts";
-import { startMockServer } from "../registry/testing/mock-registry.ts";
+import { challengeFor, startMockServer } from "../registry/testing/mock-registry.ts";
 import { ImageApi } from "./image-api.ts";
 
 const noNodes = { find: () => [] } as unknown as ReadView;
@@ -112,3 +113,37 @@ test.each([200, 403, 404, 405, 501])("a bare status %i for HEAD leads to a GET",
   const { request } = await serveCounting({ status });
   expect((await new ImageApi(() => noNodes).resolve(request, signal)).platforms).toEqual(both);
 });
+
+test("a check for a newer image never pulls, even if HEAD has no digest", async () => {
+  for (const head of [undefined, { status: 200 }, { status: 405 }]) {
+    const { registry, request } = await serveCounting(head);
+    const found = new ImageApi(() => noNodes).findDigest(request, signal, localPrincipal);
+    await (head
+      ? expect(found).rejects.toThrow("registry")
+      : expect(found).resolves.toMatch("sha256:"));
+    expect(registry.pulls).toBe(0);
+  }
+});
+
+const date = "Mon, 01 Jan 2001 10:00:00 GMT";
+
+test.each([
+  [{ "retry-after": "120" }, 120_000],
+  [{ date, "retry-after": date.replace("10:00", "10:30") }, 1_800_000],
+  [{ "retry-after": date }, 0],
+  [{ "retry-after": "soon" }, 0],
+  [{}, 0],
+])(
+  "status 429 with %j from a registry or its token server means %i ms",
+  async (headers, retryAfterMs) => {
+    const limited = await startMockServer(() => ({ status: 429, headers }));
+    const delegating = await startMockServer(() => challengeFor(`http://${limited.host}`));
+    for (const { close, host } of [delegating, limited]) {
+      onTestFinished(close);
+      const request = { image: `${host}/app:1`, registryAuth: "", stack: "" };
+      await expect(
+        new ImageApi(() => noNodes).findDigest(request, signal, localPrincipal),
+      ).rejects.toMatchObject({ limit: { registry: host, retryAfterMs } });
+    }
+  },
+);

@@ -29,6 +29,7 @@ import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import { localPrincipal, type Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import { RateLimitError } from "../registry/rate-limit.ts";
 import {
   type DescribeOptions,
   type ImageDescription,
@@ -90,10 +91,25 @@ export class ImageApi {
     const scope = toImageScope(principal, request.stack);
     if (isPushedImage(request.image))
       return describePushed(findUnambiguousImage(this.#view(), request.image, scope));
-    const registries = scope.granted === undefined ? this.#registries : this.#anonymousRegistries;
     return await this.#ask(request, (name, credentials) =>
-      registries.describe(name, { credentials, recall, signal }),
+      this.#registriesFor(principal).describe(name, { credentials, recall, signal }),
     );
+  }
+
+  /** Throws like `describe`. */
+  findDigest(
+    request: ResolveImageRequest,
+    signal: AbortSignal,
+    principal: Principal,
+  ): Promise<string> {
+    return this.#ask(request, (name, credentials) =>
+      this.#registriesFor(principal).findDigest(name, { credentials, signal }),
+    );
+  }
+
+  #registriesFor(principal: Principal): RegistryClient {
+    const { granted } = toImageScope(principal, "");
+    return granted === undefined ? this.#registries : this.#anonymousRegistries;
   }
 
   /** Returns undefined if the swarm does not require a signature for this request. */
@@ -153,6 +169,11 @@ export class ImageApi {
     } catch (error) {
       if (!(error instanceof RefusalError)) throw error;
       const message = `registry ${name.registry}: ${error.message}`;
+      if ("retryAfterMs" in error && typeof error.retryAfterMs === "number")
+        throw new RateLimitError(message, {
+          registry: name.registry,
+          retryAfterMs: error.retryAfterMs,
+        });
       throw new RefusalError(error.code, message, { cause: error });
     }
   }

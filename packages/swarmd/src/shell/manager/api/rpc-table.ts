@@ -258,6 +258,9 @@ export const rpcTable: RpcTable = {
   ResolveImage: onAnyManager("reveal", "registry", ({ images }, request, { caller, signal }) =>
     images.resolve(request, signal, caller.principal),
   ),
+  CheckImages: onLeader("read", "registry", ({ imageChecks }, request, { caller, signal }) =>
+    imageChecks.check(request, signal, caller.principal),
+  ),
   FindBlobs: onAnyManager("read", "image", ({ blobs }, request) => blobs.find(request)),
   FindMissingImages: onAnyManager("read", "image", ({ blobs }) => blobs.findMissingImages()),
   PushBlob: onAnyManager("create", "image", ({ blobs }, requests) => blobs.push(requests)),

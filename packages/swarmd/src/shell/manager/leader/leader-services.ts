@@ -8,6 +8,7 @@ import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
 import { RepositoryPlanner } from "../../../core/backups/repository-planner.ts";
 import { lockDelayMs, VolumeManager } from "../../../core/csi/volume-manager.ts";
 import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
+import { ImageWatcher } from "../../../core/image-updates/image-watcher.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
@@ -30,6 +31,8 @@ import { ConnectionDrainApi } from "../api/connection-drain-api.ts";
 import { DispatcherApi, type DispatcherApiOptions } from "../api/dispatcher-api.ts";
 import { callNode } from "../api/engine-api.ts";
 import { ExchangeApi } from "../api/exchange-api.ts";
+import type { ImageApi } from "../api/image-api.ts";
+import { ImageCheckApi } from "../api/image-check-api.ts";
 import { LeaseApi } from "../api/lease-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { LogSearchApi } from "../api/log-search-api.ts";
@@ -73,6 +76,7 @@ export interface LeaderServicesOptions extends Pick<RepositoryServices, "blobs" 
   readonly secrets: DispatcherApiOptions["secrets"];
   readonly storagePlugins: StoragePlugins;
   readonly facts: ServiceFacts;
+  readonly images: ImageApi;
   readonly backupDirectory: string;
   readonly providerDirectory: string;
   /** Whether this manager has just recovered from quorum loss. */
@@ -90,6 +94,8 @@ export class LeaderServices implements LeaderService {
   readonly usage: UsageApi;
   readonly backups: SnapshotApi;
   readonly repository: RepositoryApi;
+  readonly images: ImageApi;
+  readonly imageChecks: ImageCheckApi;
   readonly notify: NotifyApi;
   readonly problems: ProblemApi;
   readonly nodeGroups: NodeGroupApi;
@@ -135,6 +141,8 @@ export class LeaderServices implements LeaderService {
     );
     this.problems = new ProblemApi(options);
     this.notify = new NotifyApi({ store, clock, ids, log, logs });
+    this.images = options.images;
+    this.imageChecks = new ImageCheckApi({ ...options, now: () => clock.now(), wallNow: Date.now });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
     this.inspectPaths = (paths) => inspectPaths({ clock, callNode: callOverExchange }, paths);
     this.inspectPorts = (ports) => inspectPorts({ clock, callNode: callOverExchange }, ports);
@@ -190,6 +198,11 @@ export class LeaderServices implements LeaderService {
         options,
         () => new CertificateOrders({ wallNow: Date.now, createKey }),
         (job, signal) => acme.perform(job, signal),
+      ),
+      new JobRunner(
+        options,
+        () => new ImageWatcher({ context: options.facts.controlContext, wallNow: Date.now }),
+        (job, signal) => this.imageChecks.perform(job, signal),
       ),
       new JobRunner(
         options,

@@ -77,7 +77,9 @@ export function toRequest(
         swarmName,
         title: toTitle(notices),
         text: toText(notices),
-        problems: notices.filter((it) => !it.deployment).map(toJson),
+        problems: notices.filter((it) => !it.deployment && !it.image).map(toJson),
+        images:
+          notices[0]?.image && notices.map(({ image, name }) => ({ service: name, ...image })),
         deployment: notices[0]?.deployment && { stack: notices[0].name, ...notices[0].deployment },
       });
   }
@@ -185,7 +187,7 @@ function toText(notices: readonly Notice[], fits: (text: string) => boolean = ()
   const openCount = notices.filter(({ closedAt }) => closedAt === 0).length;
   const closed = notices.every(isRecovered) ? "resolved" : "closed";
   const counts =
-    notices.length > 1
+    notices.length > 1 && !notices[0]?.image
       ? [`Problems: ${openCount} new, ${notices.length - openCount} ${closed}`]
       : [];
   const entries = notices.map((notice) => {
@@ -202,7 +204,7 @@ function toText(notices: readonly Notice[], fits: (text: string) => boolean = ()
   });
   for (let isWhole = true; ; isWhole = false) {
     const missing = notices.length - entries.length;
-    const note = `${missing > 0 ? `And ${missing} more. ` : ""}For details, run 'swarmctl status'.`;
+    const note = `${missing > 0 ? `And ${missing} more. ` : ""}For details, run 'swarmctl ${notices[0]?.image ? "image outdated" : "status"}'.`;
     const paragraphs = [...counts, ...entries.map((entry) => entry.join("\n"))];
     const text = [...paragraphs, ...(isWhole ? [] : [note])].join("\n\n").toWellFormed();
     const [first] = entries;

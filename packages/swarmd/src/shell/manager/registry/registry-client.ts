@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
-import type { RegistryCredentials } from "@swarmkit/spec/images";
+import { isDigest, type RegistryCredentials } from "@swarmkit/spec/images";
 import { setNewest } from "../../../core/lib/keyed.ts";
 import { describeFailure, type HttpAnswer } from "../../base/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
@@ -69,6 +69,16 @@ export class RegistryClient {
       const settled = reading.catch(() => undefined);
       setNewest(this.#images, key, settled, cachedImagesMax);
       return await reading;
+    });
+  }
+
+  /** Returns a tag's digest without a GET, which registries count as a pull. Throws like `describe`. */
+  findDigest(name: ImageName, options: DescribeOptions): Promise<string> {
+    return this.#read(name, options, async (reader) => {
+      const headers = await reader.head(toManifestPath(name), manifestTypes.join(", "));
+      const digest = headers["docker-content-digest"];
+      if (typeof digest === "string" && isDigest(digest)) return digest;
+      throw new RefusalError("unavailable", "its response to a HEAD request has no digest");
     });
   }
 

@@ -4,6 +4,7 @@ import type { RegistryCredentials } from "@swarmkit/spec/images";
 import type { HttpAnswer } from "../../base/http-request.ts";
 import { parseObject, textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import { readRetryAfterMs } from "./rate-limit.ts";
 import type { RegistryConnection } from "./registry-connections.ts";
 
 interface Challenge {
@@ -89,10 +90,15 @@ async function allowsPlainHttp(realm: URL, login: Login): Promise<boolean> {
   return realm.hostname === challenger.hostname || (await connection.isInsecureHost(realm.host));
 }
 
-function readToken({ status, body }: HttpAnswer): string {
+function readToken(answer: HttpAnswer): string {
+  const { status, body } = answer;
   if (status === 400 || status === 401 || status === 403) throw credentialsWanted();
   if (status !== 200) {
-    throw new RefusalError("unavailable", `the token server returned HTTP status ${status}`);
+    const error = new RefusalError(
+      "unavailable",
+      `the token server returned HTTP status ${status}`,
+    );
+    throw Object.assign(error, { retryAfterMs: readRetryAfterMs(answer) });
   }
   const fields = parseObject(body);
   const token = textOf(fields, "access_token") || textOf(fields, "token");

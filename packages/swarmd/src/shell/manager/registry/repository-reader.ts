@@ -4,6 +4,7 @@ import type { RegistryCredentials } from "@swarmkit/spec/images";
 import type { HttpAnswer } from "../../base/http-request.ts";
 import { textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import { readRetryAfterMs } from "./rate-limit.ts";
 import type { RegistryConnection } from "./registry-connections.ts";
 import { answerChallenge, credentialsWanted } from "./registry-login.ts";
 
@@ -26,6 +27,7 @@ export interface RepositoryAnswer extends HttpAnswer {
 /** A response whose status is an error, other than a denial. */
 export class StatusError extends RefusalError {
   readonly status: number;
+  readonly retryAfterMs: number | undefined;
 
   constructor(answer: HttpAnswer) {
     const { status } = answer;
@@ -35,6 +37,7 @@ export class StatusError extends RefusalError {
       isMissing ? "no such image" : `the server returned HTTP status ${status}`,
     );
     this.status = status;
+    this.retryAfterMs = readRetryAfterMs(answer);
   }
 }
 
@@ -64,10 +67,15 @@ export class RepositoryReader {
     return this.#request(path, { accept, bytesMax });
   }
 
+  /** Throws like `read`. */
+  async head(path: string, accept: string): Promise<HttpAnswer["headers"]> {
+    return (await this.#request(path, { method: "HEAD", accept, bytesMax: 0 })).headers;
+  }
+
   /** Returns undefined if only a GET can tell: some registries lack HEAD, and its errors have no body. */
   async readHeaders(path: string, accept: string): Promise<HttpAnswer["headers"] | undefined> {
     try {
-      return (await this.#request(path, { method: "HEAD", accept, bytesMax: 0 })).headers;
+      return await this.head(path, accept);
     } catch (error) {
       if (error instanceof RefusalError || textOf(error, "code") === "ECONNRESET") return undefined;
       throw error;

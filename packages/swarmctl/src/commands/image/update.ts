@@ -1,0 +1,109 @@
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { isJob } from "@swarmkit/spec";
+import { withNewerImages } from "@swarmkit/spec/images";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
+import { toPrintable } from "@swarmkit/spec/text";
+import { CliError, usageError } from "../../base/errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { formatPinnedImage, shortenDigest } from "../../format/images.ts";
+import { nameSome } from "../../format/names.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
+import { type CheckedService, checkImages } from "../../operations/images/check-images.ts";
+import { changeService } from "../../operations/service/change-service.ts";
+import { toUpdate } from "../../operations/task-plan.ts";
+
+interface Flags extends DryRunFlags, MessageFlag, WaitFlags {
+  readonly all: boolean;
+  readonly stack: string;
+}
+
+export const imageUpdate: AnyCommand = defineCommand<Flags>({
+  summary: "Update services to the images that their tags now point to, one service at a time",
+  examples: [
+    ["Update one service", "swarmctl image update shop_web"],
+    ["Update the outdated services of a stack", "swarmctl image update --stack shop"],
+  ],
+  moreArguments: [{ name: "service", completes: "service", isVariadic: true }],
+  flags: {
+    all: { kind: "switch", short: "a", summary: "update all outdated services" },
+    stack: textFlag("name", "update the outdated services of this stack"),
+    ...messageFlag,
+    ...dryRunFlags,
+    ...waitFlags,
+  },
+  async run(context, { flags, more: names }) {
+    const isNamed = names.length > 0;
+    if ([isNamed, flags.all === true, flags.stack !== undefined].filter(Boolean).length !== 1)
+      throw usageError(
+        "cannot tell which services to update",
+        "exactly one selection is needed",
+        "name services, or use --stack or --all",
+      );
+    const isDry = isDryRun(flags);
+    const checked = await checkImages(context, { names, stack: flags.stack }, true);
+    const failed = checked.filter((it) => tellUnchecked(context, it, isNamed));
+    const outdated = checked
+      .filter(({ images }) => images.some(({ state }) => state === "outdated"))
+      .filter((it) => isNamed || isRoutine(context, it));
+    if (outdated.length + failed.length === 0 && flags.quiet !== true)
+      context.tell("There is nothing to update\n");
+    if (isDry && outdated.length > 0)
+      await showTaskPlan(
+        context,
+        flags,
+        outdated.map((it) => toUpdate(it.service, toChange(it)(it.service.spec))),
+      );
+    for (const one of isDry ? [] : outdated) {
+      const { images, service } = one;
+      for (const { image, latest, state } of flags.quiet === true ? [] : images) {
+        const line = `${service.spec.annotations.name}: ${formatPinnedImage(image)} -> ${shortenDigest(latest)}`;
+        if (state === "outdated") context.tell(`${toPrintable(line)}\n`);
+      }
+      const response = await changeService(context, service, toChange(one));
+      context.write(`${service.id}\n`);
+      await recordMessage(context, flags, service, response.service);
+      await waitAsFlagged(context, flags, response);
+    }
+    if (failed.length === 0) return;
+    throw new CliError("failed", {
+      what: `cannot update ${nameSome(failed.map(({ service }) => service.spec.annotations.name))}`,
+      why: "no usable newer image could be looked up",
+      remedy: "see the warnings above, or choose an image with 'swarmctl service update --image'",
+    });
+  },
+});
+
+function toChange({ images }: CheckedService): (spec: ServiceSpec) => ServiceSpec {
+  const outdated = images.filter(({ state }) => state === "outdated");
+  return (spec) => withNewerImages(spec, new Map(outdated.map((it) => [it.image, it.latest])));
+}
+
+/** Returns whether the command must fail. An image without a tag to follow only matters if the user expects an update. */
+function tellUnchecked(
+  context: CommandContext,
+  { images, service }: CheckedService,
+  isNamed: boolean,
+): boolean {
+  const hasNoTag = isNamed && !images.some(({ latest }) => latest !== "");
+  const unchecked = images.filter(({ state }) => state === "unknown" || hasNoTag);
+  for (const { image, reason } of unchecked)
+    context.tell(
+      `Warning: ${toPrintable(`${service.spec.annotations.name}: ${formatPinnedImage(image)}: ${reason}`)}\n`,
+    );
+  return unchecked.length > 0;
+}
+
+/** Updating these services does more than replace an image, so the user has to name them. */
+function isRoutine(context: CommandContext, { service }: CheckedService): boolean {
+  const { spec } = service;
+  if (!isJob(spec) && !isUpdateHeld(service)) return true;
+  const why = isJob(spec) ? "the job would run again" : "another update of it is held";
+  context.tell(
+    `Note: skipping ${toPrintable(spec.annotations.name)}, because ${why}; name it to update it\n`,
+  );
+  return false;
+}
