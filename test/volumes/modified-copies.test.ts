@@ -175,6 +175,6 @@ test.each([false, true])(
       store: { update: (change) => control.change(change) },
     });
     const reason = new Protection(store.view()).explain(machine());
-    expect(reason ?? "").toMatch(isModified ? /volume data has been written to/ : /^$/);
+    expect(reason?.why ?? "").toMatch(isModified ? /volume data has been written to/ : /^$/);
   },
 );
