@@ -1,5 +1,6 @@
 import type { Finding, Node } from "@swarmkit/proto/types";
-import { listDirectories, listPathPeers, sharersOf, toData } from "@swarmkit/spec/data-model";
+import { isWanted } from "@swarmkit/spec";
+import { listDirectories, listOpenPaths, sharersOf, toData } from "@swarmkit/spec/data-model";
 import {
   type DirectoryRecord,
   hasSameShare,
@@ -126,11 +127,15 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** Whether the engine would reject a task that mounts the path while it is missing. */
+/** Whether a task waits for this choice, and would be rejected while the path is missing. */
 function needsDirectory({ client }: CommandContext, path: string): Promise<boolean> {
   return readLocalData(client, (state) =>
-    listPathPeers(state, { isWritable: true, name: path })
-      .flatMap(({ service }) => service.spec.task.container?.mounts ?? [])
+    state
+      .find("task", { by: "task-state", state: "PENDING" })
+      .filter(
+        (it) => isWanted(it) && listOpenPaths(state, it).some((one) => one.survey.path === path),
+      )
+      .flatMap(({ spec }) => spec.container?.mounts ?? [])
       .some((it) => hostPathOf(it) === path && it.bindOptions?.createmountpoint !== true),
   );
 }
