@@ -63,7 +63,7 @@ test.each([
   ],
   [
     "a new leader keeps the path at which data was last mounted",
-    "safe; file accept db /a=own image=store; flags script db version=2; flags accept db /a=none /b=own; flags yes db /b=/mnt/share/files; new-leader",
+    "safe; file accept db /a=own image=store; flags script db version=2; flags accept db /a=none /b=own; flags yes db /b=/mnt/share/files; new-leader; wait 10",
     { reverted: 1 },
   ],
   [
