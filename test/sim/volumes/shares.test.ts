@@ -464,3 +464,12 @@ test("the advice about a share that is mounted over a task's directory leads to 
   await world.wait(30_000);
   expect(world.read()).toEqual([{ photo: "1" }]);
 });
+
+test("a writer needs consent to start apart from files that only a reader has used", async () => {
+  const world = await start();
+  world.hosts[0].node.write("/srv/files", { photo: "1" });
+  const db = { image: "box", volumes: ["/srv/files:/b:ro"] };
+  await submit(world, { db });
+  const web = { image: "other", volumes: ["/srv/files:/a"], deploy: on("h3") };
+  expect(await submit(world, { db, web })).toContain("--accept-risk split:shop_web:/a");
+});

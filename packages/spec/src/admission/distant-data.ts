@@ -172,7 +172,7 @@ export function findMissingFiles(
   });
 }
 
-/** Returns the hosts with files that no present service has used. Those of a global service, or of a stack's home, are its own on each. */
+/** Returns the hosts with files that no present service has written. Those of a global service, or of a stack's home, are its own on each. */
 function listUnownedFiles(
   spec: ServiceSpec,
   answers: readonly PathAnswer[],
@@ -188,7 +188,7 @@ function listUnownedFiles(
   );
   if (used.some((it) => it.service === spec.annotations.name)) return [];
   const isUsedOn = (id: string): boolean =>
-    used.some((it) => it.nodeId === id && !isLeftOver(state, it));
+    used.some((it) => it.nodeId === id && it.isWritable && !isLeftOver(state, it));
   return answers
     .filter(({ files, nodeId }) => files === "local" && !isUsedOn(nodeId))
     .flatMap(({ nodeId }) => state.get("node", nodeId) ?? [])
