@@ -138,6 +138,7 @@ const cases = {
   },
   "arbitrary-engine": { steps: [create("--bind /var/run/docker.sock:/var/run/docker.sock")] },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
+  "unusable-auto-update": { steps: [create("--auto-update")] },
   "unsupported-feature": { steps: [create(sticky), "node promote node-2"] },
   "manual-scaling": {
     steps: [
