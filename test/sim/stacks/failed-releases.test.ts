@@ -1,6 +1,7 @@
 // What a failed release is called, and whether its one action ends it.
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { listStackRevisions } from "../../../packages/spec/src/deployments/index.ts";
+import { readStackHistory } from "../../../packages/spec/src/problems/index.ts";
 import { formatAction } from "../../../packages/spec/src/text/action.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {
@@ -9,6 +10,7 @@ import {
 } from "../../../packages/swarmd/src/core/notify/records.ts";
 import { listRecords, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { OutageWorld } from "./outage-world.ts";
+import { Swarm } from "./user-swarm.ts";
 
 const minuteMs = 60_000;
 
@@ -180,4 +182,67 @@ test("the problems that release 0.5.0 has left open close only when the service 
   expect(closed()).toEqual([]);
   await act();
   expect(closed()).toHaveLength(3);
+});
+
+describe("no report offers a rollback of the stack that would give migrated data to an earlier version", () => {
+  const toFiles = (db: string, web: string) => ({
+    "compose.yaml": `
+services:
+  db: {volumes: ['data:/data'], ${db}}
+  web: {depends_on: [db], ${web}}
+volumes: {data: {}}`,
+  });
+  const [good, crashing] = ["image: 'web:1'", "image: 'web:2', command: 'false'"];
+  const advice = "run 'swarmctl stack rollback shop' to return";
+
+  async function deployFirst(): Promise<Swarm> {
+    const swarm = new Swarm();
+    await swarm.ctl("stack deploy", toFiles("image: 'db:1'", good));
+    return swarm;
+  }
+
+  function offersStackRollback({ view }: Swarm): boolean {
+    const [web] = view.find("service", { by: "name", name: "shop_web" });
+    return web !== undefined && readStackHistory(web, view).length > 0;
+  }
+
+  test.each([
+    ["pause", "db:1", 7, true],
+    ["pause", "db:2", 7, false],
+    ["rollback", "db:1", 8, true],
+    ["rollback", "db:2", 8, false],
+    ["continue", "db:1", 7, true],
+    ["continue", "db:2", 7, false],
+  ])("another service fails with the action %s beside %s", async (action, db, exitCode, isSafe) => {
+    const swarm = await deployFirst();
+    const web = `${crashing}, deploy: {update_config: {failure_action: ${action}}}`;
+    const output = await swarm.ctl("stack deploy", toFiles(`image: '${db}'`, web), exitCode);
+    expect(output.includes(advice), output).toBe(isSafe);
+    if (action === "pause") expect(offersStackRollback(swarm)).toBe(isSafe);
+  });
+
+  test.each([
+    "update_config: {failure_action: pause}",
+    "update_config: {failure_action: continue}",
+    "mode: global, labels: {swarmkit.ts.update-canary: '1'}",
+  ])("the database itself fails, with %s", async (deploy) => {
+    const swarm = new Swarm();
+    await swarm.ctl("stack deploy", toFiles(`image: 'db:1', deploy: {${deploy}}`, good));
+    const files = toFiles(`image: 'db:2', command: 'false', deploy: {${deploy}}`, good);
+    const output = await swarm.ctl("stack deploy", files, 7);
+    expect(output).not.toContain(advice);
+  });
+
+  test.each([crashing, `${good}, command: 'false'`])(
+    "the database got its image before a deployment of %s",
+    async (web) => {
+      const swarm = await deployFirst();
+      await swarm.ctl("service update shop_db --image db:2");
+      await swarm.ctl("service update shop_web --args false", {}, 7);
+      swarm.advance(60_000);
+      const output = await swarm.ctl("stack deploy", toFiles("image: 'db:2'", web), 7);
+      expect(offersStackRollback(swarm)).toBe(false);
+      expect(output).not.toContain(advice);
+    },
+  );
 });

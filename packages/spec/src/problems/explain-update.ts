@@ -11,7 +11,7 @@ import {
   revisionRecords,
   type StackRecord,
 } from "../releases/index.ts";
-import { listWrites } from "../releases/update-rules.ts";
+import { listUpdatedWriters, listWrites } from "../releases/update-rules.ts";
 import { stackOf } from "../stack/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
 import { type Action, advise, keepAction, type Remedy } from "../text/action.ts";
@@ -109,15 +109,9 @@ export function hasUpdateFailed(service: Service, state: SwarmState): boolean {
 /** For the action of a failed update. Empty if a rollback of the stack would also undo the update of another service that has data. */
 export function readStackHistory(service: Service, state: SwarmState): readonly StackRecord[] {
   const stack = isPausedByFailure(service) ? stackOf(service) : undefined;
-  const history = stack === undefined ? [] : listStackRevisions(state, stack);
-  const since = history[history.findLastIndex(({ outcome }) => outcome === "deployed") + 1];
-  if (since === undefined) return history;
-  const isAtRisk = (other: Service): boolean =>
-    other.id !== service.id &&
-    stackOf(other) === stack &&
-    toMs(other.updateStatus?.startedAt) >= since.createdAt &&
-    listWrites(other.spec).length > 0;
-  return state.find("service", { by: "all" }).some(isAtRisk) ? [] : history;
+  if (stack === undefined) return [];
+  const isSafe = listUpdatedWriters(state, stack).every(({ id }) => id === service.id);
+  return isSafe ? listStackRevisions(state, stack) : [];
 }
 
 /** A new version that has started may have migrated its data, so only the user can tell whether a rollback is safe. */

@@ -6,8 +6,10 @@ import { formatDuration } from "@swarmkit/spec/parse";
 import { adviseOnFailure, adviseOnHostData, suggestSetting } from "@swarmkit/spec/problems";
 import { findHookObstacle } from "@swarmkit/spec/releases";
 import type { Action, Remedy } from "@swarmkit/spec/text";
+import { listUpdatedWriters } from "@swarmkit/spec/update-rules";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
-import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
+import { readSwarm } from "../../client/load-state.ts";
+import { describeRpcError, RpcError, skipFailure } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { CommandContext } from "../command/context.ts";
 import { findHookTask, quoteLastLines } from "../last-log-lines.ts";
@@ -38,8 +40,16 @@ export async function explainEnd(
 ): Promise<CliError> {
   const { id, lastCrash, name, view } = watched;
   const effect = view && describeEffect(view, verdict, context.now());
+  const { stack } = advice;
+  const writers =
+    stack === undefined
+      ? []
+      : await readSwarm(context.client, (it) => listUpdatedWriters(it, stack)).catch(skipFailure);
+  // The advice on a paused update accounts for the service's own data.
+  const isSafe = writers?.every((it) => it.id === id && verdict.kind === "paused");
   const error = endOf(verdict, name, timeoutMs, {
     ...advice,
+    stack: isSafe ? stack : undefined,
     effect,
     lastCrash,
     service: view?.service,
@@ -153,7 +163,8 @@ function adviseOnPaused(
 ): Remedy {
   const back = stack ? describeStackWay(stack) : describeWayBack(verdict, name);
   const on = describeWayOn(verdict, name, update);
-  if (service === undefined || verdict.hold !== undefined || verdict.wayBack.kind !== "to-before")
+  const hasTaskFailed = verdict.hold === undefined || verdict.hold === "canary-failed";
+  if (service === undefined || !hasTaskFailed || verdict.wayBack.kind !== "to-before")
     return { remedy: [on, ...back].join(", or ") };
   const rollback: Action = stack
     ? { kind: "rollback-stack", name: stack }
