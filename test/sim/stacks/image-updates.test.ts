@@ -8,6 +8,7 @@ import type { Service } from "../../../packages/proto/gen/types.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { Random } from "../engine/random.ts";
 import { digestOf, ImageWorld, type Observer, type Quality } from "./image-world.ts";
+import { callAs, type MoreApis } from "./user-calls.ts";
 
 const [from = 0, count = 0] = (env.SWARMKIT_TEST_SEEDS ?? "1+6").split("+").map(Number);
 const minuteMs = 60_000;
@@ -202,6 +203,21 @@ services:
 });
 const auto = "deploy: { labels: { swarmkit.ts.auto-update: 'true' } }";
 const deploy = "stack deploy shop -c compose.yaml";
+const user = {
+  kind: "user",
+  name: "ci",
+  role: "deployer",
+  stacks: ["shop"],
+  keyId: "key",
+  expiresAt: Infinity,
+};
+const asDeployer = {
+  ...user,
+  routes: [],
+  ports: [],
+  exec: false,
+  workersOnly: false,
+} as UserPrincipal;
 
 describe("the commands", () => {
   test("list what is outdated or cannot be checked, and update only what has a tag to follow", async () => {
@@ -277,21 +293,6 @@ describe("the label", () => {
 
   test("may be set by a deployer, and a file that names the running digest pins it", async () => {
     const world = await createWorld();
-    const user = {
-      kind: "user",
-      name: "ci",
-      role: "deployer",
-      stacks: ["shop"],
-      keyId: "key",
-      expiresAt: Infinity,
-    };
-    const asDeployer = {
-      ...user,
-      routes: [],
-      ports: [],
-      exec: false,
-      workersOnly: false,
-    } as UserPrincipal;
     const deployed = await world.run({
       line: deploy,
       files: stack(`{ image: "app:1", ${auto} }`),
@@ -326,4 +327,35 @@ test("a newer image is one notice and no problem, and a registry that stays down
   await world.ctl("cluster update --check-images never");
   await world.pass(minuteMs);
   expect(world.hasDeadline).toBe(false);
+});
+
+test("a tag that moves back takes a service with it, unless the newer image has had its data", async () => {
+  const world = await createWorld();
+  await world.ctl("service create --name web --auto-update db:1");
+  await world.ctl("service create --name db --auto-update --mount src=data,dst=/data db:1");
+  const listDigests = () => ["web", "db"].map((name) => digestOf(world.service(name)));
+  const [first = ""] = listDigests();
+  const second = world.push("db:1");
+  await world.pass(6 * minuteMs);
+  expect(listDigests()).toEqual([second, second]);
+  world.tags.set("db:1", first);
+  await world.pass(6 * minuteMs);
+  expect(listDigests()).toEqual([first, second]);
+});
+
+test("a deployer checks the images of its own stacks only", async () => {
+  const world = await createWorld();
+  await world.ctl(deploy, stack('{ image: "app:1" }'));
+  await world.ctl("service create --name other app:1");
+  const apis = { imageChecks: { check: async () => ({ images: [] }) } } as MoreApis;
+  const check = (...names: string[]) =>
+    callAs(
+      world.swarm,
+      asDeployer,
+      "CheckImages",
+      { serviceIds: names.map((it) => world.service(it).id) },
+      apis,
+    );
+  await check("shop_web");
+  await expect(check("shop_web", "other")).rejects.toMatchObject({ status: "PERMISSION_DENIED" });
 });

@@ -20,6 +20,7 @@ import { deploymentRecords } from "@swarmkit/spec/records";
 import { hasProvedItself, isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findCluster } from "@swarmkit/spec/swarm-state";
+import { listWrites } from "@swarmkit/spec/update-rules";
 import { findStatus, requestBackup } from "../backups/backup-status.ts";
 import { admitted } from "../control/admission.ts";
 import type { ControlContext } from "../control/context.ts";
@@ -131,7 +132,6 @@ export function release(
   images: readonly NewerImage[],
   context: ControlContext,
 ): void {
-  const { barred } = findWatch(tx, serviceId);
   const request = {
     serviceId,
     serviceVersion: meta.version,
@@ -144,9 +144,12 @@ export function release(
     recordFailure(tx, serviceId, outcome.message);
     return;
   }
-  // Barring the new digests now covers a rollback by any leader. The old ones have worked, so the tag may return to them.
+  // Barring the new digests now covers a rollback by any leader. The old ones have worked, so the tag may return to
+  // them, unless the new ones may migrate data.
+  const { barred } = findWatch(tx, serviceId);
+  const worked = listWrites(spec).length > 0 ? [] : images.map(({ digest }) => digest);
   const applied = images.map(({ latest }) => latest);
-  const others = barred.filter((it) => !images.some(({ digest }) => digest === it));
+  const others = barred.filter((it) => !worked.includes(it));
   changeWatch(tx, serviceId, {
     applied,
     barred: remember(others, applied),
