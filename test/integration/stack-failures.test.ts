@@ -69,7 +69,7 @@ describe.runIf(isPossible).concurrent("a rejected deployment", () => {
       file(`api_db: {${web}, ${global}}`),
       /yaml:2:\d+: .*placement is invalid/,
     );
-    const template = 'environment: {NAME: "backup.{{ .Extension }}"}';
+    const template = 'environment: {NAME: "backup.{{ .Task.Extension }}"}';
     await mustRefuse(
       "shop",
       file(`www: {${web}, ${template}}`),
