@@ -374,8 +374,7 @@ async function sendToUi(world, action) {
 test.each(Object.keys(admissionRules))("%s is reported to every client", async (code) => {
   const example = cases[code];
   const current = await runCommand(example, false);
-  expect(current.sent, current.stderr).toBeDefined();
-  const [name, request] = current.sent;
+  const [name, request] = current.sent ?? expect.unreachable(current.stderr);
   const { events, findings } = await sendRaw(await prepare(example), name, request);
   expect(
     findings.map((it) => it?.code),
