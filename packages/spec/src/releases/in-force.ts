@@ -6,11 +6,10 @@ import { withCurrentCredentials } from "../pods/updates.ts";
 import { isGlobal } from "../service-mode.ts";
 import { findResource, type SwarmState } from "../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
+import { isSafeUpdatePaused, isUnreached, type Place } from "./failed-update.ts";
 import { type HoldRecord, holdRecords } from "./holds.ts";
 import { addNetworks, mergeSpecs, networksOf, withNetworks } from "./merge-specs.ts";
 import { readSpecPayload } from "./versions.ts";
-
-type Place = Pick<Task, "nodeId" | "slot">;
 
 export interface InForce {
   readonly hold: HoldRecord | undefined;
@@ -60,7 +59,10 @@ export function isPinned(view: SwarmState, service: Service, place: Place): bool
 /** Returns the service as it applies to one instance, whose next task is created from it. */
 export function findVersionFor(view: SwarmState, service: Service, place: Place): Service {
   const { newest, pinned } = findInForce(view, service);
-  return pinned !== undefined && isPinned(view, service, place) ? pinned : newest;
+  if (pinned !== undefined) return isPinned(view, service, place) ? pinned : newest;
+  if (!isSafeUpdatePaused(view, newest)) return newest;
+  const proven = toProven(newest, newest.spec.replicated);
+  return isUnreached(view, proven, place) ? proven : newest;
 }
 
 /** Returns the service of a task or a slot as it applies to that instance, or undefined if it was removed. */
@@ -106,16 +108,22 @@ function decide(view: SwarmState, service: Service, resource: Resource | undefin
   if (hold === undefined)
     return { hold, whole: withSpec(whole), newest: service, pinned: undefined };
   const { replicated } = whole;
-  const pinned = {
+  const pinned = toProven(service, replicated, base);
+  return { hold, whole: withSpec(whole), newest: withSpec({ ...spec, replicated }), pinned };
+}
+
+function toProven(
+  service: Service,
+  replicated: ServiceSpec["replicated"],
+  base?: ServiceSpec,
+): Service {
+  const { spec, previousSpec: proven = spec } = service;
+  const { annotations } = base ?? proven;
+  return {
     ...service,
-    spec: {
-      ...withCurrentCredentials(proven, [spec]),
-      annotations: (base ?? proven).annotations,
-      replicated,
-    },
+    spec: { ...withCurrentCredentials(proven, [spec]), annotations, replicated },
     specVersion: service.previousSpecVersion,
   };
-  return { hold, whole: withSpec(whole), newest: withSpec({ ...spec, replicated }), pinned };
 }
 
 /** Identifies a slot or, for a global service, a node in a hold's list of canaries. */

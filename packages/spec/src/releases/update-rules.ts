@@ -2,6 +2,7 @@
 // The protocol's zero values are `stop-first` and `pause`, so a config counts as stated unless a marker says otherwise.
 
 import type { ClusterSpec, Mount, Service, ServiceSpec, UpdateConfig } from "@swarmkit/proto/types";
+import { dependenciesOf } from "../dependencies.ts";
 import { listStackRevisions } from "../deployments/records.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { readLabel, serviceMarkers } from "../labels.ts";
@@ -105,13 +106,26 @@ export function findOrder(
   service: Versions,
   cluster: ClusterSpec | undefined,
   isRollback: boolean,
+  isCalled: () => boolean = () => false,
 ): UpdateConfig["order"] | "preferred" {
   const { spec } = service;
   if (isRollback && !isChosen("rollback-order", spec, cluster))
     return spec.rollback?.order ?? "STOP_FIRST";
   if (!isChosen("order", spec, cluster)) return spec.update?.order ?? "STOP_FIRST";
   const versions = listVersions(service);
-  return versions.some(receivesTraffic) && versions.every(canRunTwice) ? "preferred" : "STOP_FIRST";
+  // A service without traffic may be a scheduler or a consumer that must never run twice.
+  const startsFirst = versions.every(canRunTwice) && (versions.some(isExposed) || isCalled());
+  return startsFirst ? "preferred" : "STOP_FIRST";
+}
+
+/** Whether another service of its stack depends on it while it runs, as a proxy does on an API. */
+export function hasClients(state: SwarmState, service: Service): boolean {
+  const stack = stackOf(service);
+  if (stack === undefined) return false;
+  return state.find("service", { by: "name-prefix", prefix: `${stack}_` }).some(({ spec }) => {
+    const condition = dependenciesOf(spec).get(service.spec.annotations.name);
+    return condition !== undefined && condition !== "completed";
+  });
 }
 
 function isChosen(
@@ -126,8 +140,7 @@ function listVersions({ previousSpec, spec }: Versions): readonly ServiceSpec[] 
   return previousSpec === undefined ? [spec] : [spec, previousSpec];
 }
 
-/** A service without a route or a port may be a scheduler or a consumer that must never run twice. */
-function receivesTraffic(spec: ServiceSpec): boolean {
+function isExposed(spec: ServiceSpec): boolean {
   return routesOf(spec).length > 0 || Boolean(spec.endpoint?.ports.length);
 }
 

@@ -65,21 +65,28 @@ export class RestartSupervisor {
    */
   restart(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
     if (this.#starts.has(task.id) || !isWanted(task) || isHeld(task)) return;
-    setDesiredState(transaction, task.id, "SHUTDOWN");
     const instance = instanceOf(task, service);
+    // During a failed update, the version depends on the tasks that are meant to run.
+    const version = findVersionFor(transaction, service, instance);
+    setDesiredState(transaction, task.id, "SHUTDOWN");
     const endedWhileLost = now - (this.#returnedAt.get(task.id) ?? -Infinity) < returnReportMsMax;
     const judged = endedWhileLost ? distrustSuccess(transaction, task) : task;
     if (!this.shouldRestart(judged, service) || !isOpen(transaction, service, instance)) return;
     const others = findInstanceTasks(transaction, instance).filter(isWanted);
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
-    const marker = inheritMarker(transaction, task, shutDownFailed(transaction, others));
+    const remaining = shutDownFailed(transaction, others);
+    const isPrevious = version.specVersion?.index !== service.specVersion?.index;
+    if (isPrevious && isWithdrawn(transaction, task, version, remaining)) return;
+    const marker = inheritMarker(transaction, task, remaining);
     const mark = requireProof(transaction, service, () =>
       transaction.find("task", { by: "service", serviceId: service.id }),
     );
-    const plain = withFailureOf(task, mark(this.newReadyTask(transaction, instance, service, now)));
+    const plain = withFailureOf(
+      task,
+      mark(this.#newReadyTask(transaction, instance, version, now)),
+    );
     const moved = marker === undefined ? plain : withMoveMarker(plain, marker);
-    const version = findVersionFor(transaction, service, instance);
     const isCrash = !endedWhileLost && !isNodesFault(transaction, task);
     const backOff = planBackOff(transaction, version, { task, successor: moved, isCrash, now });
     const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
@@ -116,8 +123,11 @@ export class RestartSupervisor {
 
   /** Returns a task, not stored yet, that will be scheduled and prepared but not started. */
   newReadyTask(view: ReadView, instance: Instance, service: Service, now: Millis): Task {
+    return this.#newReadyTask(view, instance, findVersionFor(view, service, instance), now);
+  }
+
+  #newReadyTask(view: ReadView, instance: Instance, version: Service, now: Millis): Task {
     const id = this.newTaskId();
-    const version = findVersionFor(view, service, instance);
     const task = newTask({ ...instance, id, service: version, cluster: findCluster(view), now });
     return { ...task, desiredState: "READY" };
   }
@@ -335,6 +345,17 @@ function shutDownFailed(transaction: WriteTransaction, tasks: readonly Task[]): 
   const failed = tasks.filter((task) => needsRestart(transaction, task) && !isHeld(task));
   for (const { id } of failed) setDesiredState(transaction, id, "SHUTDOWN");
   return tasks.filter((task) => !failed.includes(task));
+}
+
+/** Whether a failed update had started the task beside one of the previous version, which then keeps the instance. */
+function isWithdrawn(
+  view: ReadView,
+  task: Task,
+  version: Service,
+  others: readonly Task[],
+): boolean {
+  const isOfVersion = (it: Task): boolean => !isTaskDirtyIn(view, version, it);
+  return !isOfVersion(task) && others.some((other) => !isHeld(other) && isOfVersion(other));
 }
 
 /** Marks the replacement of a drained task, or the next attempt of a replacement whose old task still runs. */

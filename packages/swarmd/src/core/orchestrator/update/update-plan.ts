@@ -6,7 +6,12 @@ import { hasStarted } from "@swarmkit/spec/local-data";
 import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { wireTexts } from "@swarmkit/spec/text";
-import { findFailureAction, findOrder, hasSafeUpdates } from "@swarmkit/spec/update-rules";
+import {
+  findFailureAction,
+  findOrder,
+  hasClients,
+  hasSafeUpdates,
+} from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
 import { hasLeases } from "../../records/slot-leases.ts";
@@ -27,6 +32,8 @@ export interface UpdatePlan {
   readonly failureAction: UpdateConfigFailureAction;
   /** A task that terminates within this time after starting counts as an update failure. */
   readonly monitorMs: Millis;
+  /** Whether a crash after that time counts too, until the update is complete. */
+  readonly countsLateCrashes: boolean;
   /** How long a new task without a health check must stay up to prove its version. Undefined without safe updates. */
   readonly proofMs: Millis | undefined;
   /** The ratio of failures to updated slots above which the failure action is taken, from 0 to 1. */
@@ -44,14 +51,16 @@ export function planUpdate(view: ReadView, service: Service): UpdatePlan {
   const delayMs = fromDuration(config.delay);
   const monitor = config.monitor ?? defaultUpdateConfig.monitor;
   const monitorMs = monitor === undefined ? 0 : fromDuration(monitor);
+  const isSafe = hasSafeUpdates(service.spec, cluster);
   return {
     isRollback,
     parallelism: config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism,
     delayMs,
-    order: findOrder(service, cluster, isRollback),
+    order: findOrder(service, cluster, isRollback, () => hasClients(view, service)),
     failureAction: isRollback ? config.failureAction : findFailureAction(service, cluster),
-    proofMs: hasSafeUpdates(service.spec, cluster) ? monitorMs : undefined,
+    proofMs: isSafe ? monitorMs : undefined,
     monitorMs: delayMs >= monitorMs ? delayMs + monitorMarginMs : monitorMs,
+    countsLateCrashes: isSafe && !isRollback && service.spec.update?.monitor === undefined,
     maxFailureRatio: config.maxFailureRatio,
   };
 }

@@ -88,7 +88,7 @@ export class Updater {
     this.#serviceId = options.service.id;
     this.#plan = options.plan;
     this.#hasProved = options.plan.isRollback;
-    this.#watched = new WatchedTasks(this.#plan.monitorMs);
+    this.#watched = new WatchedTasks(this.#plan);
     this.#restarts = options.restarts;
   }
 

@@ -3,6 +3,7 @@ import { isTerminal, isWanted, restartCondition } from "@swarmkit/spec";
 import { isHostFailure } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../../lib/time.ts";
+import type { UpdatePlan } from "./update-plan.ts";
 
 /** A task change from a commit. `before` is undefined for a new task. */
 export interface TaskChange {
@@ -31,10 +32,12 @@ interface WatchedTask {
  */
 export class WatchedTasks {
   readonly #monitorMs: Millis;
+  readonly #countsLateCrashes: boolean;
   readonly #tasks = new Map<string, WatchedTask>();
 
-  constructor(monitorMs: Millis) {
+  constructor({ countsLateCrashes, monitorMs }: UpdatePlan) {
     this.#monitorMs = monitorMs;
+    this.#countsLateCrashes = countsLateCrashes;
   }
 
   add(taskId: string, mayComplete = false): void {
@@ -89,7 +92,8 @@ export class WatchedTasks {
     if (watched.mayComplete && task.status.state === "COMPLETE") return "no-failure";
     const ranMs = now - (watched.startedAt ?? now);
     const isEarly = watched.isUnproved || ranMs <= this.#monitorMs;
-    return end === "by-itself" && isEarly ? "failure" : "no-failure";
+    const isCrash = this.#countsLateCrashes && task.status.state === "FAILED";
+    return end === "by-itself" && (isEarly || isCrash) ? "failure" : "no-failure";
   }
 }
 

@@ -1,0 +1,41 @@
+// Once a failure has paused a safe update, the instances that it has not reached keep the previous version, so that
+// crashes, lost nodes and scaling cannot spread the failed one. Their tasks say which instances those are.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isWanted } from "../liveness.ts";
+import { isGlobal } from "../service-mode.ts";
+import { findCluster, type SwarmState } from "../swarm-state.ts";
+import { isTaskDirty } from "../task-dirty.ts";
+import { hasSafeUpdates, listWrites } from "./update-rules.ts";
+
+export type Place = Pick<Task, "nodeId" | "slot">;
+
+/** Also true for a held update, so the caller must look for a hold first. */
+export function isSafeUpdatePaused(view: SwarmState, service: Service): boolean {
+  const { previousSpec, spec, updateStatus } = service;
+  if (updateStatus?.state !== "PAUSED" || previousSpec === undefined) return false;
+  return hasSafeUpdates(spec, findCluster(view)?.spec);
+}
+
+/** `proven` is the service with its previous spec. */
+export function isUnreached(view: SwarmState, proven: Service, place: Place): boolean {
+  const tasks = findTasks(view, proven, place);
+  const isLater = (task: Task): boolean =>
+    (task.specVersion?.index ?? Infinity) > (proven.specVersion?.index ?? -1) &&
+    isTaskDirty(proven, task, view.get("node", task.nodeId));
+  const wanted = tasks.filter(isWanted);
+  if (wanted.length > 0) return !wanted.every(isLater);
+  if (listWrites(proven.spec).length === 0) return true;
+  // Without a history, an earlier replica in this place may have left data that the failed version has migrated.
+  return tasks.length > 0 && !tasks.some((it) => isLater(it) && mayHaveRun(it));
+}
+
+/** The leader also rejects tasks that are running. */
+function mayHaveRun({ status }: Task): boolean {
+  return status.state !== "REJECTED" || Boolean(status.container?.containerId);
+}
+
+function findTasks(view: SwarmState, { id, spec }: Service, place: Place): readonly Task[] {
+  if (!isGlobal(spec)) return view.find("task", { by: "slot", serviceId: id, slot: place.slot });
+  const onNode = view.find("task", { by: "node", nodeId: place.nodeId });
+  return onNode.filter(({ serviceId }) => serviceId === id);
+}

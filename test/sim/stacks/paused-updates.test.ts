@@ -1,0 +1,149 @@
+// Random incidents while a failure has paused a safe update. The oracle knows only which images each replica has run.
+import { expect, test } from "vitest";
+import { isWanted } from "../../../packages/spec/src/index.ts";
+import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import { listSeeds } from "../../../packages/swarmd/src/testing/seeds.ts";
+import { OutageWorld } from "./outage-world.ts";
+
+const good = "app:good-0";
+const nodes = ["node-1", "node-2", "node-3"];
+
+async function startSafe(seed) {
+  const world = new OutageWorld(seed, nodes.length);
+  const run = async (line) => {
+    const { exitCode, stderr } = await world.run({ line, answer: true });
+    expect(exitCode, `${line}: ${stderr}`).toBe(0);
+  };
+  await run("cluster update --defaults safe");
+  const listTasks = () => world.view.find("task", { by: "all" });
+  const readState = () => world.view.find("service", { by: "all" })[0].updateStatus?.state;
+  return { world, run, listTasks, readState };
+}
+
+const deploy = (services) => ({
+  line: "stack deploy",
+  files: { "compose.yaml": `services: {${services}}` },
+});
+const imageOf = ({ spec }) => spec.container.image;
+const replicaOf = ({ nodeId, slot }) => slot || nodeId;
+
+test.each(listSeeds("1+12"))("seed %i: a failed version does not spread", async (seed) => {
+  const random = createPrng(seed * 7919);
+  const pick = (...choices) => choices[Math.floor(random() * choices.length)];
+  const { world, run, listTasks, readState } = await startSafe(seed);
+  const [isGlobal, hasData] = [pick(true, false, false), pick(true, false)];
+  const flags = [
+    isGlobal ? "--mode global" : `--replicas ${pick(1, 3, 3)}`,
+    hasData ? "--volume data-{{.Task.Slot}}:/data" : "--update-failure-action pause",
+    pick("--publish 8080:80", "--restart-delay 1s"),
+  ];
+  await run(`service create --name web ${flags.join(" ")} ${good}`);
+  const log = [...flags];
+  const migrated = new Set();
+  const notify = world.onCommit;
+  world.onCommit = (commit) => {
+    notify(commit);
+    for (const task of listTasks())
+      if (hasData && imageOf(task) !== good && task.status.state === "RUNNING")
+        migrated.add(replicaOf(task));
+  };
+  for (let attempt = pick(1, 1, 2); attempt > 0; attempt -= 1) {
+    log.push(pick(`exit-${attempt}`, `unhealthy-${attempt}`, `missing-${attempt}`));
+    await run(`service update -d web --image app:${log.at(-1)}`);
+    world.advance(30_000);
+    expect(readState(), log.join("\n")).toBe("PAUSED");
+  }
+  const listProven = () =>
+    listTasks().filter(
+      (it) => isWanted(it) && imageOf(it) === good && it.status.state === "RUNNING",
+    );
+  const spared = new Set(listProven().map(replicaOf));
+  const known = new Set(listTasks().map(({ id }) => id));
+  const violations = new Set();
+  world.onSecond = () => {
+    for (const task of listTasks().filter(({ id }) => !known.has(id))) {
+      const [replica, isGood] = [replicaOf(task), imageOf(task) === good];
+      if (!isGood && spared.has(replica)) violations.add(`${replica} gets the failed version`);
+      if (isGood && migrated.has(replica)) violations.add(`${replica} returns to migrated data`);
+    }
+  };
+  const interrupt = async (start, end) => {
+    await start();
+    world.advance(pick(5, 60) * 1000);
+    await end();
+  };
+  const events = {
+    kill: () => {
+      for (const container of world.listServing("web").slice(0, pick(1, 3))) container.kill();
+    },
+    power: (node) =>
+      interrupt(
+        () => world.setPower(node, false),
+        () => world.setPower(node, true),
+      ),
+    drain: (node) =>
+      interrupt(
+        () => run(`node update ${node} --availability drain`),
+        () => run(`node activate ${node}`),
+      ),
+    leader: () => world.changeLeader(),
+  };
+  for (let step = 0; step < 5; step += 1) {
+    const [event, node] = [pick("kill", ...Object.keys(events)), pick(...nodes)];
+    log.push(`${event} ${node}`);
+    await events[event](node);
+    world.advance(30_000);
+  }
+  world.advance(90_000);
+  expect([...violations], log.join("\n")).toEqual([]);
+  expect(new Set(listProven().map(replicaOf)), log.join("\n")).toEqual(spared);
+  await run("service update web --image app:good-1");
+  expect(new Set(listTasks().filter(isWanted).map(imageOf))).toEqual(new Set(["app:good-1"]));
+});
+
+test.each([
+  ["--update-failure-action pause", good],
+  ["--volume data-{{.Task.Slot}}:/data", "app:exit-1"],
+  ["--safe-updates=false", "app:exit-1"],
+])("with '%s', a replica that is added during the pause gets %s", async (flags, image) => {
+  const { world, run, listTasks } = await startSafe(1);
+  await run(`service create --name web ${flags} ${good}`);
+  await run("service update -d web --image app:exit-1");
+  world.advance(30_000);
+  await run("service scale -d web=2");
+  world.advance(5000);
+  expect(imageOf(listTasks().find(({ slot }) => slot === 2))).toBe(image);
+});
+
+test.each([
+  ["delay: 4s", 8],
+  ["delay: 4s, monitor: 5s", 7],
+])(
+  "with '%s', a release that crashes after the monitor period exits with %i",
+  async (update, code) => {
+    const { world } = await startSafe(1);
+    const settings = `ports: ['80:80'], deploy: {replicas: 3, update_config: {${update}}}`;
+    await world.run(deploy(`web: {image: '${good}', ${settings}}`));
+    const { exitCode, stderr } = await world.run(
+      deploy(`web: {image: 'app:exit-12', ${settings}}`),
+    );
+    expect(exitCode, stderr).toBe(code);
+  },
+);
+
+test.each([
+  ["[api]", 1],
+  ["[]", 0],
+])(
+  "if a proxy depends on %s, %i tasks of the API serve throughout a bad release",
+  async (needs, count) => {
+    const { world } = await startSafe(1);
+    const proxy = `proxy: {image: '${good}', depends_on: ${needs}}`;
+    await world.run(deploy(`api: {image: '${good}'}, ${proxy}`));
+    const counts = [];
+    world.onSecond = () =>
+      counts.push(world.listServing("shop_api").filter((it) => it.isSound).length);
+    expect((await world.run(deploy(`api: {image: 'app:exit-3'}, ${proxy}`))).exitCode).toBe(8);
+    expect(Math.min(...counts)).toBe(count);
+  },
+);
