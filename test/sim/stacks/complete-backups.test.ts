@@ -1,7 +1,11 @@
 // A backup has all of a service's data or fails, and whatever an earlier backup has stays restorable.
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { isRestoreWatched } from "../../../packages/spec/src/backups/index.ts";
+import {
+  mustSucceed,
+  observeSession,
+} from "../../../packages/swarmctl/src/testing/observed-session.ts";
 import { Share } from "../node/memory-files.ts";
 import { DatabaseHosts } from "./database-hosts.ts";
 import { server } from "./directory-hosts.ts";
@@ -172,6 +176,18 @@ test("scratch space is not saved, and the status lists all other unsaved data", 
   expect(listSources(hosts)).toEqual(["/srv/shop/data"]);
   await hosts.deploy([...volumes, "/mnt/media:/media"], { ...live, mounts });
   expect(await hosts.ctl("backup status")).toContain("shop_app: the backup omits /mnt/media\n");
+});
+
+test("a stack's page gets the unsaved data of each of its services", async () => {
+  const hosts = new DatabaseHosts();
+  await hosts.deploy(["./data:/data"], {}, { db: { image: "db", volumes: ["a:/a"] } });
+  const page = await observeSession(hosts.connect());
+  onTestFinished(page.close);
+  const { rows } = await mustSucceed(page.query("backupStatus", {}));
+  expect(rows.flatMap(({ notes }) => notes)).toEqual([
+    "shop_app: no backup has /srv/shop/data",
+    "shop_db: no backup has shop_a",
+  ]);
 });
 
 const database = ["./data:/var/lib/mysql", "./conf:/etc/mysql/conf.d", "a:/uploads"];

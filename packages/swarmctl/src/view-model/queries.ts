@@ -121,6 +121,8 @@ export interface BackupStatusSummary {
   readonly savedAt: number;
   readonly bytes: number;
   readonly verifiedAt: number;
+  /** The lines about this service alone, for a list that shows only some services. */
+  readonly notes: readonly string[];
 }
 
 export interface AccountSummary {

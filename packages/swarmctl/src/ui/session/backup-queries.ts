@@ -25,15 +25,25 @@ export async function listBackupStatuses(
   context: CommandContext,
 ): Promise<QueryResult<"backupStatus">> {
   const { loadNotes, statuses } = await loadBackupStatuses(context);
-  const rows = statuses.map(({ backupId, bytes, name, savedAt, schedule, state, verifiedAt }) => ({
-    id: name,
-    name,
-    schedule,
-    state,
-    backupId,
-    bytes,
-    savedAt: Date.parse(savedAt) || 0,
-    verifiedAt: Date.parse(verifiedAt) || 0,
-  }));
-  return { rows, details: await loadNotes() };
+  const details = await loadNotes();
+  const rows = statuses.map((status) => {
+    const { backupId, bytes, messages, name, savedAt, schedule, state, verifiedAt } = status;
+    // The details name the unsaved data of all services in one line.
+    const notes = new Set([
+      ...messages.map((message) => `${name}: ${message}`),
+      ...details.filter((line) => line.startsWith(`${name}: `)),
+    ]);
+    return {
+      id: name,
+      name,
+      schedule,
+      state,
+      backupId,
+      bytes,
+      savedAt: Date.parse(savedAt) || 0,
+      verifiedAt: Date.parse(verifiedAt) || 0,
+      notes: [...notes],
+    };
+  });
+  return { rows, details };
 }

@@ -100,9 +100,7 @@ export function BackupStatuses({ title, answer, names }: StatusesProps) {
       <Answered answer={answer}>
         {({ rows, details }) => {
           const shown = rows.filter(({ name }) => names?.includes(name) ?? true);
-          const notes = details.filter(
-            (line) => names?.some((it) => line.startsWith(`${it}: `)) ?? true,
-          );
+          const notes = names ? shown.flatMap((row) => row.notes) : details;
           return (
             <>
               {shown.length === 0 && (
