@@ -130,6 +130,19 @@ test("a new replica starts empty beside an outdated copy, which keeps its files"
 });
 
 test.each([
+  ["", true],
+  ["--protect-data --accept-risk share:db:/data", false],
+  ["--constraint-add node.hostname==OTHER", false],
+])("a scale after '%s' warns that a replica may start empty: %s", async (flags, isWarned) => {
+  const { hosts, other } = await afterMove();
+  const [change, consent = ""] = flags.replace("OTHER", other).split(/(?= --accept)/);
+  if (change) await hosts.ctl(`service update db ${change}`);
+  const output = await hosts.ctl(`service scale db=3${consent}`);
+  expect(output.includes("on another node starts without it"), output).toBe(isWarned);
+  expect(hosts.runningOn.some((it) => it !== other)).toBe(isWarned);
+});
+
+test.each([
   ["a", "shop_a", "b", "shop_b"],
   ["./a", "/srv/shop/a", "b", "shop_b"],
   ["a", "shop_a", "./b", "/srv/shop/b"],

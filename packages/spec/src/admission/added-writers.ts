@@ -185,12 +185,15 @@ function findAddedReplicas(
     ? ["concurrent tasks", "task at a time"]
     : ["replicas", "replica"];
   const isNew = old === undefined && !(isProtected && exportOf(mount));
+  // Only protection keeps the replicas together on the node that has the data.
+  const maySplit = kind.isLocal && !isProtected && proposal.eligibleNodes(after).size > 1;
+  const apart = maySplit ? ", while a replica on another node starts without it" : "";
   return [
     {
       kind: "share",
       code: "second-writer",
       place: targetOf(mount),
-      reason: `${after.global ? "each node's task" : `${count} ${several}`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data`,
+      reason: `${after.global ? "each node's task" : `${count} ${several}`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data${apart}`,
       remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one ${one}${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `${hostPathOf(mount) ? "; if they only read it, mount it read-only" : ""}; ${adviseSharing(mount)}`}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),
