@@ -4,7 +4,7 @@ import type { Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { mayBeRunning } from "../liveness.ts";
 import { findHomeOf, hostPathOf } from "../local-data/directories.ts";
 import { findNodeOf, listDirectories } from "../local-data/directory-locator.ts";
-import type { Proposal } from "./proposal.ts";
+import { cachePerProposal, type Proposal } from "./proposal.ts";
 
 interface ChangedWriter {
   readonly before: ServiceSpec;
@@ -41,14 +41,20 @@ function spreadsTo(
     .some(({ id }) => state.find("task", { by: "node", nodeId: id }).some(isOther));
 }
 
+/** A path has a record for each of its users, and each pair of them asks. */
+const groupByService = cachePerProposal(({ state }, path: string) =>
+  Map.groupBy(listDirectories(state, path), ({ service }) => service),
+);
+
 /** Unlike a constraint, a stack's home does not let a replica wait for its directory, but gives it the home's copy. */
-function joinsAtHome(own: ChangedWriter, other: ChangedWriter, { state }: Proposal): boolean {
+function joinsAtHome(own: ChangedWriter, other: ChangedWriter, proposal: Proposal): boolean {
+  const { state } = proposal;
   const home = findHomeOf(state, own.after);
   if (home === undefined) return false;
   const listNodeIds = ({ after, mount }: ChangedWriter): readonly string[] =>
-    listDirectories(state, hostPathOf(mount))
-      .filter((it) => it.service === after.annotations.name)
-      .map((it) => findNodeOf(state, it)?.id ?? it.nodeId);
+    (groupByService(proposal, hostPathOf(mount)).get(after.annotations.name) ?? []).map(
+      (it) => findNodeOf(state, it)?.id ?? it.nodeId,
+    );
   const [ownIds, otherIds] = [listNodeIds(own), listNodeIds(other)];
   const isLeaving = ownIds.some((id) => id !== home.nodeId && !otherIds.includes(id));
   return (
