@@ -11,7 +11,7 @@ import { routeKey } from "../policies/routes-type.ts";
 export const provedMessage = "started and verified";
 
 /** Bounds the label and the probes of a service that publishes a range. */
-const portsMax = 8;
+export const proofPortsMax = 8;
 
 export interface Proof {
   /** How long the task must stay up. */
@@ -35,7 +35,7 @@ export function listAddresses({ networks }: Task): readonly string[] {
 export function pairPorts(spec: ServiceSpec, previous: ServiceSpec | undefined): Proof["ports"] {
   const old = new Map(previous && listTargets(previous));
   const pairs = listTargets(spec).map(([key, port]) => [port, old.get(key) ?? port] as const);
-  return [...new Map(pairs.map((pair) => [pair.join(), pair])).values()].slice(0, portsMax);
+  return [...new Map(pairs.map((pair) => [pair.join(), pair])).values()].slice(0, proofPortsMax);
 }
 
 /** Only a node knows whether the image has a health check. */

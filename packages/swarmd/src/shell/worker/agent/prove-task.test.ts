@@ -11,6 +11,8 @@ interface Conduct {
   readonly exitsAt?: number;
   readonly isUnhealthy?: boolean;
   readonly oldListens?: boolean;
+  /** If set, the proof names no port. */
+  readonly exposed?: readonly number[];
   readonly canceledAt?: number;
 }
 
@@ -31,6 +33,7 @@ async function prove(conduct: Conduct): Promise<readonly [string, number, boolea
       if (conduct.isUnhealthy) throw new UnhealthyError("unhealthy container");
       return { exitCode: 3 };
     },
+    exposedPorts: async () => conduct.exposed ?? [80],
     async shutdown() {
       isStopped = !isWaiting;
     },
@@ -42,7 +45,11 @@ async function prove(conduct: Conduct): Promise<readonly [string, number, boolea
   proveTask(
     {
       task: aTask({ networks: [{ addresses: ["10.0.0.2/24"] }] }),
-      proof: { periodMs: 5000, ports: [[81, 80]], peers: ["10.9.0.1", "10.0.0.1"] },
+      proof: {
+        periodMs: 5000,
+        ports: conduct.exposed ? [] : [[81, 80]],
+        peers: ["10.9.0.1", "10.0.0.1"],
+      },
       connect: async (_, port, __, hosts) =>
         open().includes(`${hosts}:${port}`) ? new Socket() : "refused",
       controller,
@@ -69,6 +76,10 @@ test.each<[Conduct, unknown, number, boolean]>([
   [{ exitsAt: 30 }, "exit 3", 30, false],
   [{ exitsAt: 3, isUnhealthy: true }, "unhealthy container", 3, true],
   [{}, expect.stringContaining("on port 81"), 5 + listenMsMax / 1000, true],
+  [{ exposed: [80, 81], listensAt: 40 }, "proved", 40, false],
+  [{ exposed: [80], listensAt: 0 }, expect.stringContaining("on port 80"), 125, true],
+  [{ exposed: [81] }, "proved", 5, false],
+  [{ exposed: [] }, "proved", 5, false],
   [{ listensAt: 0, canceledAt: 2 }, "canceled", 2, false],
 ])("a task with %j: %s", async (conduct, ...expected) => {
   expect(await prove(conduct)).toEqual(expected);

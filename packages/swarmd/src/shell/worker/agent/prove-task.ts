@@ -1,7 +1,7 @@
 // Keeps a task STARTING, and so out of load balancing, until it has met the proof that the leader has asked for.
 import type { Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
-import { listAddresses, type Proof } from "@swarmkit/spec/proof";
+import { listAddresses, type Proof, proofPortsMax } from "@swarmkit/spec/proof";
 import type { Millis } from "../../../core/lib/time.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -21,7 +21,7 @@ const probeEveryMs: Millis = 1000;
 export interface ProofOptions {
   readonly task: Task;
   readonly proof: Proof;
-  readonly controller: Pick<Controller, "wait" | "shutdown">;
+  readonly controller: Pick<Controller, "wait" | "shutdown" | "exposedPorts">;
   readonly connect: TaskPorts | undefined;
   readonly clock: Clock;
 }
@@ -62,26 +62,39 @@ async function findClosedPort(
   const deadline = clock.now() + listenMsMax;
   // Not the loopback address: clients cannot reach a server that is bound to it.
   const own = listAddresses(task);
-  for (const [port, oldPort] of own.length > 0 ? proof.ports : []) {
-    if (await accepts(options, own, port, signal)) continue;
-    if (!(await accepts(options, proof.peers, oldPort, signal))) continue;
+  for (const [ports, oldPorts] of own.length > 0 ? await listAwaited(options) : []) {
+    if (await accepts(options, own, ports, signal)) continue;
+    if (!(await accepts(options, proof.peers, oldPorts, signal))) continue;
     do {
       if (clock.now() >= deadline)
-        return `the task did not accept connections on port ${port}, unlike the previous version; check its port and listen address, or give a slow start a health check`;
+        return `the task did not accept connections on port ${ports.join(" or ")}, unlike the previous version; check its port and listen address, or give it a health check`;
       await pause(clock, probeEveryMs, signal);
-    } while (!(await accepts(options, own, port, signal)));
+    } while (!(await accepts(options, own, ports, signal)));
   }
   return undefined;
+}
+
+/**
+ * Returns groups of ports, of each of which the task must open one. The spec of a service that only other services call
+ * names no port, so its image has to. An image may expose ports that a version does not use.
+ */
+async function listAwaited({
+  controller,
+  proof,
+}: ProofOptions): Promise<readonly (readonly [own: readonly number[], old: readonly number[]])[]> {
+  if (proof.ports.length > 0) return proof.ports.map(([own, old]) => [[own], [old]]);
+  const exposed = (await controller.exposedPorts?.())?.slice(0, proofPortsMax) ?? [];
+  return [[exposed, exposed]];
 }
 
 /** Connects from inside the task's network namespace. Each address has its own attempt, because a network may drop it. */
 async function accepts(
   { connect, task }: ProofOptions,
   hosts: readonly string[],
-  port: number,
+  ports: readonly number[],
   signal: AbortSignal,
 ): Promise<boolean> {
-  for (const host of hosts) {
+  for (const [host, port] of hosts.flatMap((it) => ports.map((port) => [it, port] as const))) {
     signal.throwIfAborted();
     // The wait reports why a container has stopped serving.
     const socket = await connect?.(taskName(task), port, signal, [host]).catch(() => undefined);

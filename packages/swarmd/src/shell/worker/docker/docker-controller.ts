@@ -55,7 +55,7 @@ import { driverVolumes } from "./mounts.ts";
 import { Pod } from "./pod.ts";
 import { findLinks } from "./pod-links.ts";
 import { clearProgress } from "./pod-progress.ts";
-import { toPortStatus } from "./ports.ts";
+import { listExposedPorts, toPortStatus } from "./ports.ts";
 import { RedisServers } from "./redis-servers.ts";
 import type { ReservedNames } from "./reserved-names.ts";
 import { checkNoRival } from "./rival-containers.ts";
@@ -246,6 +246,11 @@ export class DockerController implements Controller {
     if (this.#main.isAbandoned) return undefined;
     const info = await this.#main.inspector.cached();
     return info && toPortStatus(info);
+  }
+
+  async exposedPorts(): Promise<readonly number[]> {
+    const info = await this.#main.inspector.cached();
+    return info === undefined || info.State.Health ? [] : listExposedPorts(info);
   }
 
   get mayHaveRun(): boolean {

@@ -26,6 +26,13 @@ export function toPortBindings(task: Task): Record<string, PortBinding[]> {
   return bindings;
 }
 
+export function listExposedPorts({ Config }: ContainerInspectInfo): readonly number[] {
+  return Object.keys(Config.ExposedPorts ?? {}).flatMap((key) => {
+    const [, port] = /^(\d+)(\/tcp)?$/.exec(key) ?? [];
+    return port === undefined ? [] : [Number(port)];
+  });
+}
+
 /** The ports on which the container can be reached, as the engine reports them. */
 export function toPortStatus(info: ContainerInspectInfo): PortStatus | undefined {
   const ports = new Map<string, PortConfig>();

@@ -352,6 +352,8 @@ export interface Controller {
   readonly mayHaveRun?: boolean;
   /** Ports published on this host, once known. */
   portStatus(): Promise<PortStatus | undefined>;
+  /** The TCP ports that the task's image exposes. Empty if a health check says when the task is ready. */
+  exposedPorts?(): Promise<readonly number[]>;
   /** Set once a `pre_stop` step has failed, which does not keep the task from stopping. */
   readonly stopFailure?: string | undefined;
   /** Releases timers and listeners. The task keeps running. */
