@@ -147,3 +147,38 @@ test.each([
     expect(Math.min(...counts)).toBe(count);
   },
 );
+
+test.each([
+  ["stack deploy", "[db]"],
+  ["stack deploy --detach", "{db: {condition: service_healthy}}"],
+  ["stack rollback shop", "{db: {condition: service_healthy}}"],
+])("'%s' replaces no client while its database is down: %s", async (line, needs) => {
+  const { world, listTasks } = await startSafe(1);
+  const toCommand = (version) =>
+    deploy(`db: {image: 'db:slow-${20 + version}', volumes: [/data], healthcheck: {test: check}},
+      api: {image: 'app:good-${version}', depends_on: ${needs}}`);
+  for (const version of [1, 2]) expect((await world.run(toCommand(version))).exitCode).toBe(0);
+  const known = new Set(listTasks().map(({ id }) => id));
+  const listNew = () => listTasks().filter((it) => !known.has(it.id) && /^app/.test(imageOf(it)));
+  const seen = new Set();
+  world.onSecond = () => {
+    const [api] = world.view.find("service", { by: "name", name: "shop_api" });
+    if (world.listServing("shop_db").length === 0)
+      seen.add(`${listNew().length} new tasks: ${api.updateStatus?.message}`);
+  };
+  const { exitCode, stderr } = await world.run({ ...toCommand(3), line });
+  expect(exitCode, stderr).toBe(0);
+  world.advance(10_000);
+  world.changeLeader();
+  world.advance(60_000);
+  expect([...seen]).toEqual(["0 new tasks: update waits for the update of shop_db"]);
+  expect(listNew().map(({ status }) => status.state)).toEqual(["RUNNING"]);
+});
+
+test("services that depend on each other are updated together", async () => {
+  const { world, run, readState } = await startSafe(1);
+  await run(`service create --name one -l swarmkit.ts.depends-on=two=started ${good}`);
+  await run(`service create --name two -l swarmkit.ts.depends-on=one=started ${good}`);
+  await world.runTogether(["one", "two"].map((it) => ({ line: `service update --force ${it}` })));
+  expect(readState()).toBe("COMPLETED");
+});

@@ -6,10 +6,10 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
+import { DependencyGraph } from "../model/dependency-graph.ts";
 import type { Term } from "../store/component.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
-import { DependencyGraph } from "./dependency-graph.ts";
 import { Failovers } from "./failovers.ts";
 import { type CountsFrom, judgeStart, type StartContext } from "./start-conditions.ts";
 

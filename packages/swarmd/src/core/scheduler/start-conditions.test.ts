@@ -4,7 +4,7 @@ import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { DependencyGraph } from "./dependency-graph.ts";
+import { DependencyGraph } from "../model/dependency-graph.ts";
 import { judgeStart } from "./start-conditions.ts";
 
 interface Scene {

@@ -30,9 +30,9 @@ import {
   dependenciesOf,
 } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
+import type { DependencyGraph } from "../model/dependency-graph.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { ReadView } from "../store/types.ts";
-import type { DependencyGraph } from "./dependency-graph.ts";
 
 /** Returns the time from which a task's status can be trusted, which is never while its node is not READY. */
 export type CountsFrom = (task: Task) => Millis;

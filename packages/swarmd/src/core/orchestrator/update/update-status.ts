@@ -12,6 +12,9 @@ import type { WriteTransaction } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
 import { findRollbackObstacle } from "./rollback-obstacle.ts";
 
+const inProgress = "update in progress";
+const awaiting = "update waits for the update of ";
+
 /** A task failure during an update. */
 export interface UpdateFailure {
   readonly taskId: string;
@@ -31,9 +34,21 @@ export function writeStarted(transaction: WriteTransaction, service: Service, no
       state: "UPDATING",
       startedAt: toTimestamp(now),
       completedAt: undefined,
-      message: "update in progress",
+      message: inProgress,
     },
   });
+}
+
+/** Says which service's update must finish first. Clients recognize a canary update by its message, so that one stays. */
+export function writeAwaited(
+  transaction: WriteTransaction,
+  service: Service,
+  dependency: Service | undefined,
+): void {
+  const before = service.updateStatus?.message ?? "";
+  const message = dependency ? awaiting + dependency.spec.annotations.name : inProgress;
+  if (message !== before && (before === inProgress || before.startsWith(awaiting)))
+    writeState(transaction, service, { state: "UPDATING", message });
 }
 
 /** An update that was limited to its canaries is not complete, and waits to be promoted. */

@@ -26,6 +26,7 @@ import { hasStoppedSpared, shouldPullFirst } from "../restart/pull-first.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isRunning } from "../task-health.ts";
 import { createTask } from "../writes.ts";
+import { dependencyCheckMs, findChangingDependency } from "./changing-dependency.ts";
 import { makeRoom } from "./make-room.ts";
 import { hasProof, isUnproved, proofCheckMs, requireProof } from "./proofs.ts";
 import { settleInstance } from "./settle-instance.ts";
@@ -37,6 +38,7 @@ import { planUpdate, rollsBack, stopsFirst, type UpdatePlan } from "./update-pla
 import { type Slot, UpdateSlots } from "./update-slots.ts";
 import {
   type UpdateFailure,
+  writeAwaited,
   writeCompleted,
   writeGivenUp,
   writePaused,
@@ -81,6 +83,9 @@ export class Updater {
   /** With safe updates, when the last new task started. Its proof counts toward the final monitor period. */
   #lastStartAt: Millis | undefined;
   #monitorUntil: Millis | undefined;
+  /** Whether the update has yet to wait for its dependencies, and when it checks them next. */
+  #awaitsDependencies: boolean;
+  #dependenciesDueAt: Millis | undefined;
   #isOver = false;
 
   constructor(options: UpdaterOptions) {
@@ -88,6 +93,7 @@ export class Updater {
     this.#serviceId = options.service.id;
     this.#plan = options.plan;
     this.#hasProved = options.plan.isRollback;
+    this.#awaitsDependencies = options.plan.proofMs !== undefined && !options.plan.isRollback;
     this.#watched = new WatchedTasks(this.#plan);
     this.#restarts = options.restarts;
   }
@@ -100,6 +106,7 @@ export class Updater {
     const service = this.#findService(store);
     if (service === undefined) return;
     const world = { store, service, now };
+    this.#awaitsDependencies &&= begun.length === 0;
     this.#hasRun = clean.some(({ status }) => status.state === "RUNNING");
     this.#hasProved ||= clean.some(
       (it) => isRunning(it) && !isUnproved(store, it, this.#plan.proofMs, now),
@@ -149,7 +156,7 @@ export class Updater {
     }
     const world = { store, service, now };
     for (const slot of this.#slots.takeDue(now)) this.#look(world, slot);
-    if (this.#isOver) return;
+    if (this.#isOver || this.#isHeldBack(world)) return;
     this.#beginUnplaced(world);
     // A slot may fail as soon as it is started.
     while (!this.#isOver && this.#slots.inWorkCount < this.#plan.parallelism) {
@@ -186,7 +193,16 @@ export class Updater {
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#slots.nextDeadline(), this.#monitorUntil]);
+    return earliest([this.#slots.nextDeadline(), this.#monitorUntil, this.#dependenciesDueAt]);
+  }
+
+  #isHeldBack({ now, service, store }: World): boolean {
+    if (!this.#awaitsDependencies) return false;
+    const dependency = findChangingDependency(store, service);
+    this.#awaitsDependencies = dependency !== undefined;
+    this.#dependenciesDueAt = dependency && now + dependencyCheckMs;
+    store.update((transaction) => writeAwaited(transaction, service, dependency));
+    return this.#awaitsDependencies;
   }
 
   /** Returns the service, provided that this update is still current and not paused. */
