@@ -191,25 +191,22 @@ async function recordAfter(
   const outcome = failure ?? (isDetached ? "in progress" : isUnreleased ? "held" : "deployed");
   const last = history.at(-1);
   const latest = last && { ...last, specs: last.specs && resolvePlaceholders(last.specs, present) };
+  const add = async (summary: string): Promise<void> => {
+    const revision = { cause, outcome, changes: summary, message, isUnreleased, specs };
+    await addRevision(target, history, { ...revision, createdAt: Math.floor(now()) });
+  };
   if (changes !== "") {
     // `stack rm` may have run in the meantime.
     if (specs.length === 0) return;
     if (latest === undefined || !isRecordOf(latest, planned)) {
-      const createdAt = Math.floor(now());
-      await addRevision(target, history, {
-        createdAt,
-        cause,
-        outcome,
-        changes,
-        message,
-        isUnreleased,
-        specs,
-      });
+      await add(changes);
     } else if (failure !== "in progress") {
       // After a timeout, only the planned specs can tell whether all services were written.
       await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false, specs });
     }
     if (message !== "") await describeServices(context, { ...change, specs: planned }, present);
+  } else if (latest && outcome === "deployed" && wasUndone(latest, present, stack)) {
+    await add(`none; supersedes revision ${latest.number}`);
   } else if (
     latest &&
     outcome === "deployed" &&
@@ -218,6 +215,14 @@ async function recordAfter(
   ) {
     await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false });
   }
+}
+
+/** A failed revision has the specs that its rollbacks have left, so a stack that runs those does not vindicate it. */
+function wasUndone({ outcome }: StackRevision, { services }: Present, stack: string): boolean {
+  return (
+    ["failed", "rolled back"].includes(outcome) &&
+    ofStack(services, stack).some(({ updateStatus }) => updateStatus?.state.startsWith("ROLLBACK"))
+  );
 }
 
 /** Copies the message to the histories of the services that the change has written. */
