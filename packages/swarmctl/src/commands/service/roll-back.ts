@@ -1,4 +1,5 @@
 import type { Service } from "@swarmkit/proto/types";
+import { CliError } from "../../base/errors.ts";
 import { type DryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged } from "../../cli/flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -15,6 +16,7 @@ export async function rollBack(
   service: Service,
   flags: FlagValues<DryRunFlags & MessageFlag & WaitFlags>,
 ): Promise<void> {
+  checkPreviousSpec(service);
   const request = toRollback(service);
   if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ updateService: request }]);
   const response = await submit(context, "UpdateService", request);
@@ -25,4 +27,15 @@ export async function rollBack(
   if (flags.quiet !== true && fields.length > 0)
     context.tell(`${toPrintable(`Rolling back: ${fields.join(", ")}`)}\n`);
   await waitAsFlagged(context, flags, { service: response.service, isRollback: true });
+}
+
+/** The manager would refuse too, but could not say why the previous spec is gone. */
+function checkPreviousSpec({ previousSpec, spec, updateStatus }: Service): void {
+  if (previousSpec !== undefined || !updateStatus?.state.startsWith("ROLLBACK")) return;
+  const { name } = spec.annotations;
+  throw new CliError("failed", {
+    what: `service ${name} does not have a previous spec`,
+    why: "its failed update has already been rolled back automatically",
+    remedy: `deploy a fix; to go further back, choose a revision from 'swarmctl service history ${name}' and pass it to --to`,
+  });
 }
