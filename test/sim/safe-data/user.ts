@@ -144,6 +144,8 @@ export class User {
   /** The user accepts only the risks that the text names. */
   #accept(text: string): void {
     for (const [, kind, service = "", path = ""] of text.matchAll(/\b(\w+):(\w+):(\/\w+)/g)) {
+      // An earlier image keeps every file.
+      if (kind === "downgrade") continue;
       if (kind === "share") this.#acceptWriters(service, path);
       // A split leaves the first replica its files.
       else this.#world.replicas.acceptLoss(service, path, kind === "split" ? 2 : 1);

@@ -26,8 +26,8 @@ import { deriveEvents } from "../../../packages/swarmd/src/core/events/derive-ev
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { aNode, aService, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
+import { AdmissionSwarm } from "./admission-swarm.ts";
 import { sendToDockerApi } from "./docker-requests.ts";
-import { Swarm } from "./user-swarm.ts";
 
 const changePassword = "service update -d db --env-add POSTGRES_PASSWORD=new";
 const inShop = "--label com.docker.stack.namespace=shop";
@@ -38,51 +38,6 @@ const putHome = (tx) =>
     relativePaths: ["/shop/data"],
     movedPaths: new Map([["/old/data", "/shop/data"]]),
   });
-
-const judged =
-  /^(?:(?:Create|Update|Restore|Remove)Service|PromoteUpdate|UpdateNode|CreateNetwork|CheckChanges|PlanChanges|AddUser)$/;
-
-/** An older leader is one that reports nothing, and checks only the validity of each request. */
-class AdmissionSwarm extends Swarm {
-  isOlder = false;
-  requests = [];
-
-  extendHandlers(given) {
-    const handlers = {
-      ...given,
-      GetGateway: () => ({}),
-      ListManagers: () => ({ managers: [{ usersAddress: "manager:4243" }] }),
-      AddUser: (request) =>
-        this.swarm.write((tx) => admitted("AddUser", () => succeed({}))(request, tx, {})).value,
-    };
-    const engine = { labels: { "swarmkit.ts.features": "admission" } };
-    const leader = { managerStatus: { leader: true }, description: { engine } };
-    const wrapped = Object.keys(handlers)
-      .filter((name) => judged.test(name))
-      .map((name) => [
-        name,
-        (request) => {
-          this.requests.push([name, request]);
-          if (!this.isOlder) return handlers[name](request);
-          return {
-            ...handlers[name](withIntent(request, { isReviewed: true })),
-            findings: [],
-            isReviewed: false,
-          };
-        },
-      ]);
-    const ListNodes = (request) =>
-      request.filters?.roles.length && !this.isOlder
-        ? { nodes: [leader] }
-        : given.ListNodes(request);
-    return { ...handlers, ...Object.fromEntries(wrapped), ListNodes };
-  }
-
-  change(write) {
-    this.swarm.write((tx) => succeed(write(tx)));
-    this.swarm.settle();
-  }
-}
 
 const create = (flags, name = "db", image = "db:1") =>
   `service create -d --name ${name} ${flags} ${image}`;
@@ -133,6 +88,12 @@ const cases = {
         logins: { "docker.io": btoa('{"username":"ci","password":"test"}') },
       },
       deploy({ b: { image: "b:1" } }, "--prune"),
+      "stack rollback shop",
+    ],
+  },
+  "downgraded-data": {
+    steps: [
+      ...["db:1", "db:2"].map((image) => deploy({ db: { image, volumes: ["/srv/db:/data"] } })),
       "stack rollback shop",
     ],
   },

@@ -1,7 +1,7 @@
 // What a failed release is called, and whether its one action ends it.
 import { describe, expect, test } from "vitest";
 import { listStackRevisions } from "../../../packages/spec/src/deployments/index.ts";
-import { readStackHistory } from "../../../packages/spec/src/problems/index.ts";
+import { chooseWayBack } from "../../../packages/spec/src/problems/index.ts";
 import { formatAction } from "../../../packages/spec/src/text/action.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {
@@ -203,7 +203,7 @@ volumes: {data: {}}`,
 
   function offersStackRollback({ view }: Swarm): boolean {
     const [web] = view.find("service", { by: "name", name: "shop_web" });
-    return web !== undefined && readStackHistory(web, view).length > 0;
+    return chooseWayBack(view, { service: web, stack: "shop" }).action?.kind === "rollback-stack";
   }
 
   test.each([

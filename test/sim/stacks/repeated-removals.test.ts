@@ -35,7 +35,7 @@ test.each(["stack rollback --yes shop", "stack deploy --prune shop"])(
 test("the advice after a failed rollback leads to the revision that worked", async () => {
   const swarm = await failTwice("stack rollback --yes shop");
   const { stdout } = await swarm.run({ line: "task why shop_web" });
-  expect(stdout).toContain("'swarmctl stack rollback shop --to REVISION'");
+  expect(stdout).toContain("'swarmctl stack rollback shop --to 2'");
   await swarm.ctl("stack rollback shop --to 2");
   expect(swarm.images("shop_web")).toBe("app:2");
 });

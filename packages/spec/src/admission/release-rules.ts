@@ -1,6 +1,7 @@
 // Rules that keep a release whole, and a rollback possible.
 
 import type { ChangeIntent, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { nameMount } from "../backups/data-mounts.ts";
 import { dependenciesOf } from "../dependencies.ts";
 import { deploymentRecords, isUnfinished, listStackRevisions } from "../deployments/records.ts";
 import { findPushedDigest } from "../images/pushed-names.ts";
@@ -10,9 +11,12 @@ import { listImages } from "../pods/members.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { canaryPolicy } from "../policies/release-policies.ts";
-import { adviseOnPause } from "../problems/explain-update.ts";
+import { adviseOnPause, hasUpdateFailed } from "../problems/explain-update.ts";
+import { adviseWayBack, chooseWayBack, listServices, nameDowngrade } from "../problems/way-back.ts";
+import { compareImages } from "../releases/downgrades.ts";
 import { findHoldReason } from "../releases/holds.ts";
 import { isUpdateHeld, readRevisionSpec, revisionRecords } from "../releases/revisions.ts";
+import { listWrites } from "../releases/update-rules.ts";
 import { isSameVersion } from "../releases/versions.ts";
 import { modeOf } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -23,8 +27,9 @@ import {
   findResources,
   type SwarmState,
 } from "../swarm-state.ts";
-import { serviceName } from "../text/names.ts";
+import { nameSome, serviceName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
+import { isUpdatePaused } from "../update-state.ts";
 import {
   type AdmittedChange,
   type Objection,
@@ -44,7 +49,10 @@ export function findEarlyRelease(
   if (!isNewVersion && !(action === "resume" && proposal.facts.intent)) return undefined;
   return {
     reason: `the new version of service ${name} waits for the rest of its stack's deployment, and this change releases it alone`,
-    remedy: adviseOnPause(before),
+    remedy: adviseOnPause(
+      before,
+      chooseWayBack(proposal.state, { service: before, stack: stackOf(before) }),
+    ),
   };
 }
 
@@ -55,7 +63,8 @@ export function findPartialRelease(
 ): Objections {
   const stack = action === "promote" && before && stackOf(before);
   if (!stack) return undefined;
-  const remedy = `deploy it again, or run 'swarmctl stack rollback ${stack}'`;
+  const back = adviseWayBack(chooseWayBack(state, { service: before, stack }));
+  const remedy = back ? `deploy it again, or ${back.remedy}` : "deploy it again";
   const deployment = findRecord(state, deploymentRecords, stack);
   if (deployment !== undefined && isUnfinished(deployment))
     return { reason: `the last deployment of stack ${stack} is unfinished`, remedy };
@@ -75,6 +84,43 @@ export function findPartialRelease(
       remedy,
     }
   );
+}
+
+/**
+ * A rollback of a stack also undoes the updates that have succeeded. The rollback of one service is the user's decision
+ * about that service, and an automatic one is stated in its spec.
+ */
+export function findDowngrade(
+  { action, after, before, name }: ProposedService,
+  { facts: { intent }, state }: Proposal,
+): Objections {
+  if (action !== "restore" || !intent?.stack || before === undefined) return undefined;
+  const sources = listWrites(after).map(({ source }) => source);
+  const found = compareImages(state, before, listImages(after.task)).find(
+    ({ kind, mount }) => kind === "downgrade" && sources.includes(mount.source),
+  );
+  if (found === undefined) return undefined;
+  const [image] = found.image.split("@");
+  const services = listServices(state, intent.stack);
+  const undone = services
+    .filter((it) => it.updateStatus?.state === "ROLLBACK_COMPLETED" && hasUpdateFailed(it, state))
+    .map(serviceName);
+  const otherWay =
+    undone.length > 0
+      ? `the failed update of ${nameSome(undone)} has already been rolled back, so deploy a fix`
+      : `deploy files that keep the image of ${name}`;
+  const offers = services
+    .filter(isUpdatePaused)
+    .map((service) => chooseWayBack(state, { service }))
+    .flatMap((way) => (way.data ? [] : (adviseWayBack(way, (run) => run) ?? [])));
+  const commands = offers.map(({ remedy }) => remedy).join(" and ");
+  return {
+    reason: `service ${name} would return to an earlier image, which may be unable to read ${nameMount(found.mount)} now that ${image} has run on it`,
+    remedy:
+      offers.length > 0 ? `to roll back only the unfinished updates, run ${commands}` : otherWay,
+    action: offers.length === 1 ? offers[0]?.action : undefined,
+    risk: nameDowngrade(state, before, found.mount),
+  };
 }
 
 /** Whether the rules need `missingImages`, for which every manager may have to be asked. */

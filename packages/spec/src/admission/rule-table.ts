@@ -25,6 +25,7 @@ import { findUnusableAutoUpdate } from "./image-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
+  findDowngrade,
   findEarlyRelease,
   findLostDependencies,
   findLostImage,
@@ -246,6 +247,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "risks",
     key: "volumes",
     service: compareData("empty-start"),
+  },
+  "downgraded-data": {
+    summary: "A stack's rollback gives data to an earlier image than the one that has run on it",
+    refuses: "risks",
+    service: findDowngrade,
   },
   "unusable-backup": {
     summary: "Backups are scheduled, but will not run or cannot be restored",

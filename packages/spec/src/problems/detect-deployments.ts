@@ -6,14 +6,14 @@ import {
   findOwnRevision,
   isUnfinished,
   keptNamesMax,
-  listStackRevisions,
 } from "../deployments/records.ts";
 import { stackOf } from "../stack/labels.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { type Action, advise } from "../text/action.ts";
+import { advise } from "../text/action.ts";
 import type { Verdicts } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
+import { adviseWayBack, chooseWayBack } from "./way-back.ts";
 
 export function detectInterruptions({ state }: SwarmFacts): Verdicts<"deployment-interrupted"> {
   const code = "deployment-interrupted";
@@ -72,23 +72,25 @@ function explain(
   const why = [...lists.map(([label, names]) => `${label}: ${names.join(", ")}`), ...more].join(
     "; ",
   );
-  const rollBack = (revision: number): Action => ({
-    kind: "rollback-stack",
-    name: stack,
-    revision,
-  });
   const [verb, , target = ""] = cause.split(" ");
   if (verb === "rollback")
     return {
       noun: "rollback",
       why,
-      ...advise(rollBack(Number(target)), (it) => `run ${it} to finish it`),
+      ...advise(
+        { kind: "rollback-stack", name: stack, revision: Number(target) },
+        (it) => `run ${it} to finish it`,
+      ),
     };
-  const good = listStackRevisions(state, stack).findLast(({ outcome }) => outcome === "deployed");
   // The state of a stack that existed before would be revision 1.
   const isFirst = findOwnRevision(state, stack, record)?.number === 1;
-  const otherWay = isFirst ? `run 'swarmctl stack rm ${stack}'` : "deploy the earlier files";
-  const wayBack = good ? advise(rollBack(good.number)).remedy : otherWay;
-  const remedy = `repeat 'swarmctl stack deploy ${stack}' with the same files and flags to finish it, or ${wayBack} to go back`;
+  const otherWay = isFirst
+    ? `run 'swarmctl stack rm ${stack}' to go back`
+    : "deploy the earlier files, but keep the present image of each service with data";
+  const back = adviseWayBack(
+    chooseWayBack(state, { stack, isInterrupted: true }),
+    (run) => `run ${run} to go back`,
+  );
+  const remedy = `repeat 'swarmctl stack deploy ${stack}' with the same files and flags to finish it, or ${back?.remedy ?? otherWay}`;
   return { noun: "deployment", why, remedy };
 }

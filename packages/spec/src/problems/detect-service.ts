@@ -7,6 +7,7 @@ import type { Service, Timestamp } from "@swarmkit/proto/types";
 import { isGateway } from "../gateway/index.ts";
 import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, meetsConstraints } from "../index.ts";
 import { findHoldReason, isCronJob } from "../releases/index.ts";
+import { stackOf } from "../stack/labels.ts";
 import { advise } from "../text/action.ts";
 import { newestFirst, toMs } from "../text/time.ts";
 import {
@@ -15,7 +16,7 @@ import {
   findFailedInUpdate,
   hasCurrentSpec,
   hasUpdateFailed,
-  readStackHistory,
+  isRestored,
 } from "./explain-update.ts";
 import type { Detection, Verdicts } from "./problem.ts";
 import { isDown } from "./service-health.ts";
@@ -30,6 +31,7 @@ import {
 import { measureLoop, type SlotState } from "./slot-state.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 import { phaseOf } from "./task-phase.ts";
+import { chooseWayBack } from "./way-back.ts";
 
 /** An ordinary start or replacement is not listed as an outage unless it takes this long. */
 const startMsMax = 30_000;
@@ -85,16 +87,15 @@ export function detectService(
 
 /** Scripts match the code of the cause, so the outage keeps it. */
 function reportOutage(incident: Incident): Detection<Code> | { unlisted: Detection<Code> } {
-  const { cause, facts, isOfRelease, release, service, slots, worst } = incident;
+  const { cause, facts, isOfRelease, release, service, worst } = incident;
   const { name } = service.spec.annotations;
   const fault = worst || cause?.code === "service-not-running" ? cause : undefined;
   const failure = isOfRelease ? release : fault;
   const main = failure ?? explainWait(incident);
   const codes = [main.code, "service-down", cause?.code, release?.code] as const;
-  const tasks = slots.flatMap(({ siblings }) => siblings);
   const outage: Detection<Code> = {
     ...main,
-    reasons: main.reasons.map((reason) => blameUpdate(reason, service, tasks, facts.nowMs)),
+    reasons: main.reasons.map((reason) => blameUpdate(reason, service, facts.state, facts.nowMs)),
     codes: [...new Set(codes.flatMap((code) => code ?? []))],
     id: `down/${service.id}`,
     kind: "service",
@@ -124,11 +125,13 @@ function describeAbsence({ spec }: Service): string {
 }
 
 /** Explains an outage in which nothing has failed. */
-function explainWait({ counts, facts, service, slots }: Incident): Cause<Code> {
+function explainWait({ counts, facts, release, service, slots }: Incident): Cause<Code> {
   const { name } = service.spec.annotations;
   const slot = slots.find((it) => it.counts.starting);
   if (slot) return { ...explainSlot(service, slot, counts, facts), code: "service-down" };
-  const [held] = isUpdatePaused(service) ? explainUpdate(service, [], facts.nowMs) : [];
+  const [held] = isUpdatePaused(service)
+    ? (release?.reasons ?? explainUpdate(service, [], facts.nowMs))
+    : [];
   const why = "none of its tasks is running or starting";
   const reasons = [held ?? { why, ...advise({ kind: "list-tasks", name }) }];
   return { code: "service-down", severity: "error", title: describeAbsence(service), reasons };
@@ -157,9 +160,7 @@ function reportRest(incident: Incident): readonly Detection<Code>[] {
       id: `release/${service.id}`,
       kind: "release",
       name,
-      title: hasFailed
-        ? withEffect(incident, release.title, true)
-        : `The update of ${name} is paused`,
+      title: withEffect(incident, release.title, true),
       isQuiet: !hasFailed,
     });
   }
@@ -196,13 +197,19 @@ function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<C
   const outcomes: Readonly<Record<string, string>> = {
     ROLLBACK_STARTED: "its update failed and is being rolled back",
     ROLLBACK_COMPLETED: "its update failed and was rolled back",
-    ROLLBACK_PAUSED: "its rollback failed",
   };
+  const isRollback = isRestored(service, state);
+  const failure = isRollback ? "its rollback failed" : "its update failed";
+  const wayBack = isUpdatePaused(service)
+    ? chooseWayBack(state, { service, stack: stackOf(service) })
+    : {};
   return {
     code: hasFailed ? "update-failed" : "update-paused",
     severity: hasFailed ? "error" : "warning",
-    title: outcomes[service.updateStatus?.state ?? ""] ?? "its update failed",
-    reasons: explainUpdate(service, tasks, nowMs, readStackHistory(service, state)),
+    title: hasFailed
+      ? (outcomes[service.updateStatus?.state ?? ""] ?? failure)
+      : "its update is paused",
+    reasons: explainUpdate(service, tasks, nowMs, wayBack, isRollback),
     taskId: (hasFailed ? findFailedInUpdate(service, tasks)?.id : undefined) ?? "",
     changedAt: toMs(service.meta.updatedAt),
   };

@@ -17,7 +17,6 @@ import {
 import { fullNetworksIn } from "../placement/index.ts";
 import { isPod } from "../pods/members.ts";
 import { durationType } from "../policies/types.ts";
-import type { StackRecord } from "../releases/index.ts";
 import { readProof } from "../releases/proof.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { usesGossip } from "../swarmd-version.ts";
@@ -62,6 +61,7 @@ import {
 } from "./refused-stop.ts";
 import { latestTask } from "./slot-task.ts";
 import { findPortProblems } from "./taken-ports.ts";
+import type { WayBack } from "./way-back.ts";
 
 export interface TaskFacts {
   /** Undefined if the service was removed. */
@@ -77,8 +77,8 @@ export interface TaskFacts {
   readonly backup?: BackupStatus | undefined;
   /** By task ID, the hard affinity rules that no longer hold. */
   readonly brokenRules?: ReadonlyMap<string, Reason> | undefined;
-  /** The revisions of the service's stack. Needed only if a failure has paused its update. */
-  readonly history?: readonly StackRecord[] | undefined;
+  /** Needed only if the service's update is paused. */
+  readonly wayBack?: WayBack | undefined;
   /** The health check of a starting task, as its engine reports it. */
   readonly pendingCheck?: PendingCheck | undefined;
   readonly nowMs: number;
@@ -107,7 +107,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const { service, siblings, nowMs } = facts;
   const failure = isTerminal(status.state) ? task : findFailures(task, siblings, nowMs)?.last;
   const ofUpdate = failure && explainFailedUpdate(failure, facts);
-  const update = service ? explainUpdate(service, facts.tasks, nowMs, facts.history) : [];
+  const update = service ? explainUpdate(service, facts.tasks, nowMs, facts.wayBack) : [];
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
     summary,
@@ -442,11 +442,11 @@ function explainStart(task: Task, { siblings }: TaskFacts): Reason {
 /** The failure that has paused an update and that update are one reason. */
 function explainFailedUpdate(
   failure: Task,
-  { history, nowMs, service, tasks }: TaskFacts,
+  { nowMs, service, tasks, wayBack }: TaskFacts,
 ): Reason | undefined {
   if (!service || !isPausedByFailure(service) || isHostFailure(failure.status)) return undefined;
   // The update is explained by its latest failure, which may be another one.
   const latest = findFailedInUpdate(service, [failure]) && findFailedInUpdate(service, tasks);
   if (latest?.status.err !== failure.status.err) return undefined;
-  return explainUpdate(service, tasks, nowMs, history)[0];
+  return explainUpdate(service, tasks, nowMs, wayBack)[0];
 }

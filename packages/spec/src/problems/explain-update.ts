@@ -1,25 +1,17 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { listStackRevisions } from "../deployments/records.ts";
 import { isEqual, isTaskDirty, isUpdatePaused } from "../index.ts";
-import { hasStarted } from "../local-data/index.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
-import {
-  findHoldReason,
-  findHookObstacle,
-  revisionRecords,
-  type StackRecord,
-} from "../releases/index.ts";
-import { listUpdatedWriters, listWrites } from "../releases/update-rules.ts";
-import { stackOf } from "../stack/index.ts";
-import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { type Action, advise, keepAction, type Remedy } from "../text/action.ts";
-import { nameSome } from "../text/names.ts";
+import { findHoldReason, findHookObstacle, revisionRecords } from "../releases/index.ts";
+import { listWrites } from "../releases/update-rules.ts";
+import { listRecords, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import { advise, keepAction } from "../text/action.ts";
 import { formatPast, toMs } from "../text/time.ts";
 import { describeEnd, findRemedy, hasExitedEarly } from "./explain-failure.ts";
 import type { Reason } from "./reason.ts";
 import { phaseOf } from "./task-phase.ts";
+import { adviseWayBack, chooseWayBack, type WayBack } from "./way-back.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;
@@ -28,29 +20,32 @@ const suspectMsMax = 60 * 60_000;
 
 /**
  * Returns at most one reason. `tasks` must include all of the service's tasks, because the update may have failed in any
- * slot. `history` is that of the service's stack, if the caller has it.
+ * slot.
  */
 export function explainUpdate(
   service: Service,
   tasks: readonly Task[],
   nowMs: number,
-  history?: readonly StackRecord[],
+  wayBack: WayBack = chooseWithoutHistory(service, tasks),
+  isRollback: boolean = service.updateStatus?.state === "ROLLBACK_PAUSED",
 ): readonly Reason[] {
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
   const hold = findHoldReason(service);
   if (hold !== undefined && hold !== "canary-failed") {
     const why = hold === "promotion" ? "update paused until the canaries are promoted" : message;
-    const remedy = adviseOnPause(service);
+    const remedy = adviseOnPause(service, wayBack);
     const kind = hold === "promotion" ? "promote" : hold === "paused" ? "resume" : "job-logs";
     return [{ why, remedy, ...keepAction({ remedy, action: { kind, name } }) }];
   }
   if (state !== "PAUSED" && !state?.startsWith("ROLLBACK")) return [];
   const failed = findFailedInUpdate(service, tasks);
   const end = failed && `failed${describeEnd(failed)}`;
-  if (state === "PAUSED") {
-    const why = end ? `the new version ${end}` : message || "update paused";
-    const back = adviseOnFailure(service, tasks, chooseRollback(service, history));
+  if (isUpdatePaused(service)) {
+    const [version, change] = isRollback ? ["restored", "rollback"] : ["new", "update"];
+    const why = end ? `the ${version} version ${end}` : message || `${change} paused`;
+    const back = adviseWayBack(wayBack);
+    if (back === undefined) return [{ why, ...adviseOnDeadEnd(service, failed) }];
     // The reports quote the log, so only the advice for a known cause is added.
     const own = failed && findRemedy(failed);
     const fix =
@@ -59,11 +54,7 @@ export function explainUpdate(
         : `; before the next attempt: ${own.remedy}`;
     return [{ why, ...back, remedy: back.remedy + fix }];
   }
-  const next = failed
-    ? findRemedy(failed)
-    : advise({ kind: "list-tasks", name }, (run) => `run ${run} to see the tasks of both versions`);
-  if (state === "ROLLBACK_PAUSED")
-    return [{ why: end ? `the restored version ${end}` : message || "rollback paused", ...next }];
+  const next = adviseOnCause(service, failed);
   const rollback =
     state === "ROLLBACK_STARTED"
       ? "is being rolled back"
@@ -73,24 +64,45 @@ export function explainUpdate(
   return [{ why: state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what, ...next }];
 }
 
+function adviseOnCause({ spec }: Service, failed: Task | undefined): Omit<Reason, "why"> {
+  const list = { kind: "list-tasks", name: spec.annotations.name } as const;
+  return failed
+    ? findRemedy(failed)
+    : advise(list, (run) => `run ${run} to see the tasks of both versions`);
+}
+
+/** No earlier version is left to return to, as after a rollback that has failed too. */
+function adviseOnDeadEnd(service: Service, failed: Task | undefined): Omit<Reason, "why"> {
+  const cause = adviseOnCause(service, failed);
+  const data =
+    listWrites(service.spec).length > 0
+      ? "; if a later version has migrated the data, deploy one that can read it, or restore a backup"
+      : "";
+  return { ...cause, remedy: cause.remedy + data };
+}
+
+function chooseWithoutHistory(service: Service, tasks: readonly Task[]): WayBack {
+  return chooseWayBack(toSwarmState({ task: tasks }), { service });
+}
+
 /** An update succeeds if its tasks crash only after the monitor period. `crash` explains a task that has failed since. */
 export function blameUpdate(
   crash: Reason,
   service: Service,
-  tasks: readonly Task[],
+  state: SwarmState,
   nowMs: number,
 ): Reason {
   const { previousSpec, spec, updateStatus } = service;
-  const { completedAt, state } = updateStatus ?? {};
+  const completedAt = updateStatus?.completedAt;
   const isSuspect =
-    state === "COMPLETED" &&
+    updateStatus?.state === "COMPLETED" &&
     nowMs - toMs(completedAt) < suspectMsMax &&
     previousSpec !== undefined &&
     !isEqual(previousSpec.task.container, spec.task.container);
   // A known cause has better advice.
   if (!isSuspect || crash.action?.kind !== "task-logs") return crash;
   const why = `${crash.why}; the service was updated ${formatPast(completedAt, nowMs)}`;
-  return { why, ...adviseOnFailure(service, tasks, chooseRollback(service, undefined)) };
+  return { why, ...(adviseWayBack(chooseWayBack(state, { service })) ?? { remedy: crash.remedy }) };
 }
 
 export function isPausedByFailure(service: Service): boolean {
@@ -101,63 +113,33 @@ export function isPausedByFailure(service: Service): boolean {
 export function hasUpdateFailed(service: Service, state: SwarmState): boolean {
   if (isUpdatePaused(service)) return isPausedByFailure(service);
   if (!service.updateStatus?.state.startsWith("ROLLBACK")) return false;
-  const revisions = [...listRecords(state, revisionRecords, `${service.id}/`).values()];
-  const [latest] = revisions.sort((left, right) => right.number - left.number);
-  return latest?.nextCause === "automatic rollback";
+  return findCause(service, state) === "automatic rollback";
 }
 
-/** For the action of a failed update. Empty if a rollback of the stack would also undo the update of another service that has data. */
-export function readStackHistory(service: Service, state: SwarmState): readonly StackRecord[] {
-  const stack = isPausedByFailure(service) ? stackOf(service) : undefined;
-  if (stack === undefined) return [];
-  const isSafe = listUpdatedWriters(state, stack).every(({ id }) => id === service.id);
-  return isSafe ? listStackRevisions(state, stack) : [];
-}
-
-/** A new version that has started may have migrated its data, so only the user can tell whether a rollback is safe. */
-export function adviseOnFailure(
-  service: Service,
-  tasks: readonly Task[],
-  rollback: Action,
-): Remedy {
-  const writes = [service.spec, service.previousSpec ?? []].flat().flatMap(listWrites);
-  const data = [...new Set(writes.map(({ source }) => source))];
-  const newest = tasks.filter((task) => hasCurrentSpec(service, task));
-  if (data.length === 0 || (newest.length > 0 && !newest.some(mayHaveRun))) return advise(rollback);
-  // Without the action, no UI offers the rollback as one click.
-  const { remedy } = advise(
-    rollback,
-    (run) =>
-      `decide whether the previous version can still read ${nameSome(data)}, which the new one may have changed: if so, run ${run}; if not, deploy a fix`,
+/** A rollback to a chosen revision, or of a whole stack, has the status of an ordinary update. */
+export function isRestored(service: Service, state: SwarmState): boolean {
+  return (
+    service.updateStatus?.state === "ROLLBACK_PAUSED" ||
+    findCause(service, state).includes("rollback to ")
   );
-  return { remedy };
 }
 
-function mayHaveRun(task: Task): boolean {
-  return hasStarted(task) || Boolean(task.status.container?.containerId);
+function findCause({ id }: Service, state: SwarmState): string {
+  const revisions = [...listRecords(state, revisionRecords, `${id}/`).values()];
+  return revisions.sort((left, right) => right.number - left.number)[0]?.nextCause ?? "";
 }
 
-function chooseRollback(service: Service, history: readonly StackRecord[] | undefined): Action {
-  const name = stackOf(service);
-  const own = { kind: "rollback", name: service.spec.annotations.name } as const;
-  if (name === undefined || history === undefined) return own;
-  const latest = history.at(-1);
-  const good = history.findLast(({ outcome }) => outcome === "deployed");
-  // If the last deployment has succeeded, the failed update was of this service alone.
-  if (good === undefined || good === latest) return own;
-  // Without a revision, the command would repeat a rollback that has failed.
-  const isRepeated = latest?.cause.startsWith("rollback") === true;
-  return { kind: "rollback-stack", name, ...(isRepeated && { revision: good.number }) };
-}
-
-export function adviseOnPause(service: Service): string {
+export function adviseOnPause(
+  service: Service,
+  wayBack: WayBack = chooseWithoutHistory(service, []),
+): string {
   const { name } = service.spec.annotations;
   const hold = findHoldReason(service);
   const run = (verb: string): string => `'swarmctl ${verb} ${name}'`;
-  const stack = stackOf(service);
-  const stackBack = `'swarmctl stack rollback ${stack}'`;
+  const orBack = (next: string): string =>
+    [next, adviseWayBack(wayBack)?.remedy ?? []].flat().join(", or ");
   if (hold === "staged")
-    return `unless a deployment is running, run 'swarmctl stack deploy' again, or ${stackBack}`;
+    return orBack("unless a deployment is running, run 'swarmctl stack deploy' again");
   const fix = `apply a fix with ${run("service update")}`;
   if (hold === "hook" || hold === "hook-failed") {
     const obstacle = findHookObstacle(service.updateStatus?.message ?? "");
@@ -167,19 +149,8 @@ export function adviseOnPause(service: Service): string {
     const remedy = reason ? adviseOnReason(reason, update) : `resolve that, or ${fix}`;
     return hold === "hook" ? remedy : `${remedy}; '${update} --force' runs the hook again`;
   }
-  const next =
-    hold === "promotion"
-      ? `run ${run("service promote")}`
-      : hold === "paused"
-        ? `run ${run("service resume")}`
-        : fix;
-  // An update without a hook or canaries may be a stack rollback, which the command repeats unless it has --to.
-  const back =
-    hold === undefined || hold === "paused"
-      ? `find the last deployed revision with 'swarmctl stack history ${stack}', and run 'swarmctl stack rollback ${stack} --to REVISION'`
-      : `run ${stackBack}`;
-  const whole = stack === undefined ? "" : `; to undo a deployment of the stack, ${back}`;
-  return `${next}, or run ${run("service rollback")}${whole}`;
+  if (hold === "promotion") return orBack(`run ${run("service promote")}`);
+  return orBack(hold === "paused" ? `run ${run("service resume")}` : fix);
 }
 
 /** Returns the latest failure of the version that has paused the update, or has been rolled back. */

@@ -45,7 +45,7 @@ export {
   type TaskExplanation,
   type TaskFacts,
 } from "./explain-task.ts";
-export { adviseOnFailure, adviseOnPause, readStackHistory } from "./explain-update.ts";
+export { adviseOnPause } from "./explain-update.ts";
 export { isPending, membershipOf } from "./membership.ts";
 export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
 export { explainUnmoved } from "./node-problem.ts";
@@ -77,3 +77,4 @@ export { latestTask, servingTask } from "./slot-task.ts";
 export { type SwarmFacts, toSwarmFacts } from "./swarm-facts.ts";
 export { describeTakenPort, findPortProblems, findTakenPorts } from "./taken-ports.ts";
 export { isActive, nameTask, phaseOf, placeName, type TaskPhase } from "./task-phase.ts";
+export { adviseWayBack, chooseWayBack, type Release, type WayBack } from "./way-back.ts";

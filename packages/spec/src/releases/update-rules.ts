@@ -3,12 +3,11 @@
 
 import type { ClusterSpec, Mount, Service, ServiceSpec, UpdateConfig } from "@swarmkit/proto/types";
 import { dependenciesOf } from "../dependencies.ts";
-import { listStackRevisions } from "../deployments/records.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { readLabel, serviceMarkers } from "../labels.ts";
 import { isRemoteVolume, listDataMounts } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
-import { listImages, listMembers } from "../pods/members.ts";
+import { listMembers } from "../pods/members.ts";
 import { devicesPolicy } from "../policies/container-policies.ts";
 import { readSetting, safeUpdatesRow } from "../policies/defaults.ts";
 import { isPolicySet } from "../policies/policy.ts";
@@ -16,8 +15,6 @@ import { readTaskPolicy } from "../policies/task-policies.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
-import { toMs } from "../text/time.ts";
-import { parseImageUses } from "./stack-revisions.ts";
 
 const settings = ["failure-action", "order", "rollback-order"] as const;
 
@@ -170,22 +167,4 @@ export function listWrites(spec: ServiceSpec): readonly Mount[] {
     .filter((it) => it.type === "CLUSTER" || isRemoteVolume(it))
     .filter((it) => !it.readonly && roleOf(spec, it) !== "scratch");
   return [...listDataMounts(spec, true), ...remote];
-}
-
-/** Returns the services with data that a return to the stack's last good deployment would give an earlier version. */
-export function listUpdatedWriters(state: SwarmState, stack: string): readonly Service[] {
-  const history = listStackRevisions(state, stack);
-  const index = history.findLastIndex(({ outcome }) => outcome === "deployed");
-  const [good, since] = [history[index], history[index + 1]];
-  const uses = good ? parseImageUses(good) : [];
-  // An image can also change between two deployments, and a revision's time is that of its client's clock.
-  const isUpdated = ({ spec, updateStatus }: Service): boolean =>
-    toMs(updateStatus?.startedAt) >= (since?.createdAt ?? Infinity) ||
-    uses.some(
-      ({ image, service }) =>
-        service === spec.annotations.name && !listImages(spec.task).includes(image),
-    );
-  return state
-    .find("service", { by: "all" })
-    .filter((it) => stackOf(it) === stack && listWrites(it.spec).length > 0 && isUpdated(it));
 }

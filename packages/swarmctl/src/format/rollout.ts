@@ -4,7 +4,13 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { isAvailable } from "@swarmkit/spec/health";
 import { readPolicy, showPolicy } from "@swarmkit/spec/policies";
-import { placeName, placeOf, type TasksByPlace } from "@swarmkit/spec/problems";
+import {
+  adviseWayBack,
+  placeName,
+  placeOf,
+  type TasksByPlace,
+  type WayBack,
+} from "@swarmkit/spec/problems";
 import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
@@ -29,7 +35,11 @@ export function formatCounts(service: Service, counts: Counts): string {
 }
 
 /** Says what a held update is waiting for. Undefined if it is not waiting. `stack` is set during its deployment. */
-export function describeWaiting(service: Service, stack?: string): string | undefined {
+export function describeWaiting(
+  service: Service,
+  wayBack: WayBack,
+  stack?: string,
+): string | undefined {
   const name = toPrintable(service.spec.annotations.name);
   const reason = findHoldReason(service);
   if (reason === "hook") {
@@ -41,7 +51,10 @@ export function describeWaiting(service: Service, stack?: string): string | unde
     return `${name}: the pre-deploy hook has succeeded, and the update waits for the stack's deployment`;
   if (reason !== "promotion") return undefined;
   const [noun, subject] = stack === undefined ? ["service", name] : ["stack", toPrintable(stack)];
-  const commands = `'swarmctl ${noun} promote ${subject}' or 'swarmctl ${noun} rollback ${subject}'`;
+  const back = adviseWayBack(wayBack, (run) => run);
+  const orBack =
+    back === undefined ? "" : `${back.action ? "" : ","} or ${toPrintable(back.remedy)}`;
+  const commands = `'swarmctl ${noun} promote ${subject}'${orBack}`;
   if (!Number.isFinite(readPolicy(promoteAfterPolicy, service.spec))) {
     return `${name}: the update is held at its canaries; run ${commands}`;
   }

@@ -283,7 +283,7 @@ function unfinished({ kind, name }: Series, blocked: readonly User[]): CliError 
   return new CliError("not-converged", {
     what: `not every service has switched to the new version of ${kind} ${name}`,
     why: `skipped ${reasons.join(", ")}`,
-    remedy: `finish the update or run 'swarmctl service rollback ${service}', then repeat this command with the same data`,
+    remedy: `finish or roll back the update, as 'swarmctl task why ${service}' advises, then repeat this command with the same data`,
   });
 }
 

@@ -1,6 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { adviseOnPause, describeTakenPort, findPortProblems } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { listTasks, type TaskListFlags, taskListFlags } from "../../cli/print/list-tasks.ts";
 import { showsTable, type UsageFlags, usageFlags } from "../../cli/print/output-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -8,6 +9,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { loadBrokenRules } from "../../operations/service/load-broken-rules.ts";
+import { loadWayBack } from "../../operations/service/load-way-back.ts";
 import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
@@ -20,7 +22,7 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
     for (const name of names) services.push(await findService(context, name));
     if (showsTable(flags)) {
       await tellTakenPorts(context, services);
-      for (const service of services) tellHold(context, service);
+      for (const service of services) await tellHold(context, service);
       for (const service of services) await tellBrokenRules(context, service);
       for (const service of services) await tellAutoscaling(context, service);
     }
@@ -32,10 +34,13 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
   },
 });
 
-function tellHold({ tell }: CommandContext, service: Service): void {
+async function tellHold(context: CommandContext, service: Service): Promise<void> {
   if (findHoldReason(service) === undefined) return;
   const { name } = service.spec.annotations;
-  tell(`${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(service)}`)}\n`);
+  const wayBack = await loadWayBack(context, { service, stack: stackOf(service) });
+  context.tell(
+    `${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(service, wayBack)}`)}\n`,
+  );
 }
 
 async function tellBrokenRules(context: CommandContext, service: Service): Promise<void> {

@@ -1,10 +1,12 @@
 import type { Service } from "@swarmkit/proto/types";
+import { adviseWayBack } from "@swarmkit/spec/problems";
 import { awaitsHook, findHoldReason, hasCanaries } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { submit } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { loadWayBack } from "../../operations/service/load-way-back.ts";
 import { StackWait } from "../../stack/apply/stack-wait.ts";
 import { isMixed, judgeHistory } from "../../stack/history/judge-revisions.ts";
 import { recordPromotion } from "../../stack/history/record-revision.ts";
@@ -28,7 +30,7 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { names: [stack], flags }) {
     const { client } = context;
-    const held = findPromotable(stack, await findStackServices(context, stack));
+    const held = await findPromotable(context, stack);
     const [serviceId = "", ...otherServiceIds] = held.map(({ id }) => id);
     const force = flags.force === true;
     // The manager names a canary that has failed and is still there.
@@ -66,11 +68,17 @@ async function checkDeployment(context: CommandContext, stack: string): Promise<
   throw new CliError("failed", {
     what: `cannot promote stack ${stack}`,
     why: "a part of its last deployment has failed, was rolled back or is unfinished",
-    remedy: `deploy it again, run 'swarmctl stack rollback ${stack}', or use --force to promote the rest`,
+    remedy: `${await adviseOnUnfinished(context, stack)}; --force promotes the rest`,
   });
 }
 
-function findPromotable(stack: string, services: readonly Service[]): readonly Service[] {
+async function adviseOnUnfinished(context: CommandContext, stack: string): Promise<string> {
+  const back = adviseWayBack(await loadWayBack(context, { stack }));
+  return back ? `deploy it again, or ${back.remedy}` : "deploy it again";
+}
+
+async function findPromotable(context: CommandContext, stack: string): Promise<readonly Service[]> {
+  const services = await findStackServices(context, stack);
   const what = `cannot promote stack ${stack}`;
   if (services.length === 0) {
     const remedy = "run 'swarmctl stack ls' to list the stacks";
@@ -81,7 +89,7 @@ function findPromotable(stack: string, services: readonly Service[]): readonly S
     throw new CliError("failed", {
       what,
       why: `its deployment has not finished (${nameOf(waiting)}: ${waiting.updateStatus?.message})`,
-      remedy: `deploy it again, or run 'swarmctl stack rollback ${stack}'`,
+      remedy: await adviseOnUnfinished(context, stack),
     });
   }
   const held = services.filter(hasCanaries);

@@ -22,7 +22,10 @@ const nodes: readonly DeepPartial<Node>[] = [
 ];
 const services: readonly DeepPartial<Service>[] = [
   aService("web", { specVersion: { index: 5 } }),
-  aService("stuck", { updateStatus: { state: "PAUSED", message: "update paused due to failure" } }),
+  aService("stuck", {
+    previousSpec: { task: { container: { image: "stuck:1" } } },
+    updateStatus: { state: "PAUSED", message: "update paused due to failure" },
+  }),
 ];
 
 function web(id: string, parts: DeepPartial<Task>): DeepPartial<Task> {

@@ -1,6 +1,12 @@
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
-import { adviseOnPause, chooseTask, latestTask, placeName } from "@swarmkit/spec/problems";
+import {
+  adviseOnPause,
+  chooseTask,
+  latestTask,
+  placeName,
+  type TaskFacts,
+} from "@swarmkit/spec/problems";
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
@@ -26,9 +32,9 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
     const asked = named === undefined ? await findTask(context, wanted, latestTask) : undefined;
     const serviceId = named?.id ?? asked?.serviceId ?? "";
     const facts = await loadFacts(context, serviceId, named);
-    const { nodes, service } = facts;
+    const { service } = facts;
     const task = asked ?? chooseTask(facts);
-    if (task === undefined) throw noTasks(wanted, service, nodes);
+    if (task === undefined) throw noTasks(wanted, facts);
     const { explanation, quoted } = await loadExplanation(context, task, facts);
     const name = placeName(
       task,
@@ -58,7 +64,7 @@ async function loadEffect({ client }: CommandContext, { id }: Service): Promise<
   return title === undefined || title.startsWith("Task ") ? "" : `${toPrintable(title)}\n`;
 }
 
-function noTasks(name: string, service: Service | undefined, nodes: readonly Node[]): CliError {
+function noTasks(name: string, { nodes, service, wayBack }: Omit<TaskFacts, "siblings">): CliError {
   const constraints = service?.spec.task.placement?.constraints ?? [];
   const what = `service ${name} has no tasks`;
   if (service !== undefined && isCronJob(service.spec)) {
@@ -67,7 +73,7 @@ function noTasks(name: string, service: Service | undefined, nodes: readonly Nod
   }
   if (service !== undefined && findHoldReason(service) !== undefined) {
     const why = service.updateStatus?.message ?? "";
-    return new CliError("not-found", { what, why, remedy: adviseOnPause(service) });
+    return new CliError("not-found", { what, why, remedy: adviseOnPause(service, wayBack) });
   }
   const isEmpty = service?.spec.replicated?.replicas === 0;
   if (isEmpty) {

@@ -1,6 +1,5 @@
 // Decides whether a service has converged.
 
-import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { monitorMs } from "@swarmkit/spec/deployments";
@@ -24,7 +23,7 @@ export type Verdict =
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
   | { readonly kind: "stop-refused" | "database-unmounted"; readonly task: Task }
-  | (Cause & { readonly kind: "paused"; readonly wayBack: WayBack; readonly hold?: HoldReason })
+  | (Cause & { readonly kind: "paused"; readonly hold?: HoldReason })
   | (Cause & {
       readonly kind: "rolled-back" | "failed" | "crash-loop" | "stranded" | "unhealthy";
       /** Replaces the usual one for a stranded task. */
@@ -36,14 +35,6 @@ export interface Cause {
   /** The task that has failed. */
   readonly task?: Task | undefined;
 }
-
-/** What a rollback would restore. */
-export type WayBack =
-  | { readonly kind: "none" }
-  /** The current spec, because the last rollback failed. */
-  | { readonly kind: "once-more" }
-  /** `image` is undefined if the task is not a container. */
-  | { readonly kind: "to-before"; readonly image: string | undefined };
 
 export interface Situation {
   readonly view: ServiceView;
@@ -76,7 +67,6 @@ export function judge(situation: Situation): Verdict {
     return {
       kind: "paused",
       ...explain(view, message),
-      wayBack: findWayBack(service),
       ...(hold && { hold }),
     };
   }
@@ -106,7 +96,7 @@ function judgeCanaries({ view, isScaling }: Situation, service: Service): Verdic
   // Without a canary, the timer never starts.
   if (isScaling === true) return { kind: "done" };
   const why = "scaling down has removed its canaries, which return if you scale it up again";
-  return { kind: "paused", why, wayBack: findWayBack(service) };
+  return { kind: "paused", why };
 }
 
 export function hasHookFailed(verdict: Verdict): boolean {
@@ -130,19 +120,6 @@ function hasAllTasks(view: ServiceView, { spec }: Service): boolean {
     slots.size >= (spec.replicated?.replicas ?? 0) &&
     tasks.filter(isWanted).every((task) => isRunning(task) || isLeftWaiting(task))
   );
-}
-
-function findWayBack(service: Service): WayBack {
-  const { spec, previousSpec, updateStatus } = service;
-  // An automatic rollback clears the previous spec, and a held first deployment has none.
-  const mayLack =
-    updateStatus?.state === "ROLLBACK_PAUSED" || findHoldReason(service) !== undefined;
-  if (previousSpec === undefined && mayLack) {
-    return { kind: "none" };
-  }
-  const isSame = previousSpec !== undefined && isDeepStrictEqual(previousSpec.task, spec.task);
-  if (isSame) return { kind: "once-more" };
-  return { kind: "to-before", image: previousSpec?.task.container?.image };
 }
 
 /** Returns the cause in the manager's message about a failed update, with the error of the task that it blames. */

@@ -1,6 +1,8 @@
 // The state and latest verdict of one service that a command waits for. Does no I/O.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isUpdateUnderWay } from "@swarmkit/spec";
+import type { WayBack } from "@swarmkit/spec/problems";
 import { CrashWatch } from "./crash-watch.ts";
 import type { Verdict } from "./judge.ts";
 import { type Progress, Rollout, type RolloutOptions } from "./rollout.ts";
@@ -17,6 +19,8 @@ export class WatchedService {
   isConcluded = false;
   /** The last line printed about a hold. */
   waiting: string | undefined;
+  /** Loaded once the update waits for its promotion. */
+  wayBack: WayBack | undefined;
   /** Another service is rolling out, and this one's health check may depend on it. */
   awaitsOthers = false;
   readonly #rollout: Rollout;

@@ -140,7 +140,12 @@ test("an update that does not complete has distinct exit codes", async () => {
   const update = "service update web --image busybox:2";
   const [updating, paused, rollingBack, rolledBack, completed] = [
     service({ state: "UPDATING", message: "update in progress" }),
-    service({ state: "PAUSED", message: `update paused ${broken}` }),
+    told({
+      service: web({
+        previousSpec: { task: { container: { image: "busybox:1" } } },
+        updateStatus: { state: "PAUSED", message: `update paused ${broken}` },
+      }),
+    }),
     service({ state: "ROLLBACK_STARTED", message: `update rolled back ${broken}` }),
     service({ state: "ROLLBACK_COMPLETED", message: "rollback completed" }),
     service({ state: "COMPLETED", message: "update completed" }),

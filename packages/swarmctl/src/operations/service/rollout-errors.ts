@@ -3,26 +3,29 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted, toDuration } from "@swarmkit/spec";
 import { formatDuration } from "@swarmkit/spec/parse";
-import { adviseOnFailure, adviseOnHostData, suggestSetting } from "@swarmkit/spec/problems";
+import {
+  adviseOnHostData,
+  adviseWayBack,
+  suggestSetting,
+  type WayBack,
+} from "@swarmkit/spec/problems";
 import { findHookObstacle } from "@swarmkit/spec/releases";
-import type { Action, Remedy } from "@swarmkit/spec/text";
-import { listUpdatedWriters } from "@swarmkit/spec/update-rules";
+import type { Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
-import { readSwarm } from "../../client/load-state.ts";
-import { describeRpcError, RpcError, skipFailure } from "../../client/rpc-error.ts";
+import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { CommandContext } from "../command/context.ts";
 import { findHookTask, quoteLastLines } from "../last-log-lines.ts";
 import { describeEffect } from "../rollout/describe-effect.ts";
 import { hasHookFailed, type Verdict } from "../rollout/judge.ts";
 import { toRefusedStopError, toUnmountedError } from "../rollout/stopping-tasks.ts";
+import { loadWayBack } from "./load-way-back.ts";
 import type { WatchFailure } from "./services-watch.ts";
 
 interface Advice {
   /** How the user can change the service. */
   readonly update?: string;
-  /** Set if the service is part of a stack's release, which only a rollback of the stack undoes completely. */
-  readonly stack?: string | undefined;
+  readonly wayBack?: WayBack | undefined;
   readonly lastCrash?: Task | undefined;
   /** The verdict may quote the error of one of these. */
   readonly tasks?: readonly Task[] | undefined;
@@ -31,28 +34,31 @@ interface Advice {
   readonly service?: Service | undefined;
 }
 
-/** Like `endOf`, with the effect on the service's users and the last log lines of the task that has failed. */
+/**
+ * Like `endOf`, with the effect on the service's users, the way back, and the last log lines of the task that has failed.
+ * `stack` is set if the service is part of a stack's release.
+ */
 export async function explainEnd(
   context: CommandContext,
   { verdict, watched }: WatchFailure,
   timeoutMs: number | undefined,
-  advice: Pick<Advice, "stack" | "update"> = {},
+  { stack, ...advice }: Pick<Advice, "update"> & { readonly stack?: string | undefined } = {},
 ): Promise<CliError> {
   const { id, lastCrash, name, view } = watched;
   const effect = view && describeEffect(view, verdict, context.now());
-  const { stack } = advice;
-  const writers =
-    stack === undefined
-      ? []
-      : await readSwarm(context.client, (it) => listUpdatedWriters(it, stack)).catch(skipFailure);
-  // The advice on a paused update accounts for the service's own data.
-  const isSafe = writers?.every((it) => it.id === id && verdict.kind === "paused");
+  const service = view?.service;
+  // Only a paused update shows that the service's own previous spec is better.
+  const isPaused = verdict.kind === "paused";
+  const found =
+    service && (isPaused || stack)
+      ? await loadWayBack(context, { service, stack }, view?.tasks)
+      : undefined;
   const error = endOf(verdict, name, timeoutMs, {
     ...advice,
-    stack: isSafe ? stack : undefined,
+    wayBack: isPaused || found?.action?.kind === "rollback-stack" ? found : undefined,
     effect,
     lastCrash,
-    service: view?.service,
+    service,
     tasks: view?.tasks,
   });
   const blamed = ("why" in verdict ? verdict.task : undefined) ?? lastCrash;
@@ -68,12 +74,13 @@ export function endOf(
   timeoutMs: number | undefined,
   advice: Advice = {},
 ): CliError {
-  const { effect, lastCrash, stack, tasks = [] } = advice;
+  const { effect, lastCrash, tasks = [] } = advice;
   const isBlocked = tasks.some(
     (it) => isWanted(it) && it.status.state === "PENDING" && it.status.err !== "",
   );
   const subject = `service ${name}${effect && ("why" in verdict || (isBlocked && verdict.kind === "under-way")) ? ` ${effect}, and` : ""}`;
-  const orBack = (remedy: string): string => [remedy, ...describeStackWay(stack)].join(", or ");
+  const orBack = (remedy: string): string =>
+    [remedy, describeWayBack(advice)?.remedy ?? []].flat().join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   const setting = lastCrash && suggestSetting(lastCrash);
   const quoted = "why" in verdict ? verdict.why : "";
@@ -159,24 +166,14 @@ function formatTimeout(timeoutMs: number): string {
 function adviseOnPaused(
   verdict: Extract<Verdict, { kind: "paused" }>,
   name: string,
-  { service, stack, tasks = [], update = `'swarmctl service update ${name}'` }: Advice,
+  advice: Advice,
 ): Remedy {
-  const back = stack ? describeStackWay(stack) : describeWayBack(verdict, name);
-  const on = describeWayOn(verdict, name, update);
+  const on = describeWayOn(verdict, name, advice.update ?? `'swarmctl service update ${name}'`);
+  const back = describeWayBack(advice);
+  if (back === undefined) return { remedy: on };
   const hasTaskFailed = verdict.hold === undefined || verdict.hold === "canary-failed";
-  if (service === undefined || !hasTaskFailed || verdict.wayBack.kind !== "to-before")
-    return { remedy: [on, ...back].join(", or ") };
-  const rollback: Action = stack
-    ? { kind: "rollback-stack", name: stack }
-    : { kind: "rollback", name };
-  const own = adviseOnFailure(service, tasks, rollback);
-  return own.action === undefined ? own : { remedy: [...back, on].join(", or "), action: rollback };
-}
-
-function describeStackWay(stack: string | undefined): readonly string[] {
-  return stack
-    ? [`run 'swarmctl stack rollback ${stack}' to return to the last good deployment`]
-    : [];
+  if (!hasTaskFailed) return { remedy: `${on}, or ${back.remedy}` };
+  return back.action === undefined ? back : { ...back, remedy: `${back.remedy}, or ${on}` };
 }
 
 function describeWayOn(
@@ -191,15 +188,13 @@ function describeWayOn(
 }
 
 /** Names the image that a rollback would restore. After several updates, it may not be the most recent one. */
-function describeWayBack(
-  { wayBack }: Extract<Verdict, { kind: "paused" }>,
-  name: string,
-): readonly string[] {
-  const rollback = `run 'swarmctl service rollback ${name}'`;
-  if (wayBack.kind === "none") return [];
-  if (wayBack.kind === "once-more") return [`${rollback} to retry the rollback`];
-  const { image = "" } = wayBack;
-  return [`${rollback} to roll back${image === "" ? "" : ` to ${formatPinnedImage(image)}`}`];
+function describeWayBack({ service, wayBack = {} }: Advice): Remedy | undefined {
+  const image = service?.previousSpec?.task.container?.image;
+  const purpose =
+    wayBack.action?.kind === "rollback-stack"
+      ? "return to the last good deployment"
+      : `roll back${image ? ` to ${formatPinnedImage(image)}` : ""}`;
+  return adviseWayBack(wayBack, (run) => `run ${run} to ${purpose}`);
 }
 
 /** Rewords an error that interrupted the wait, to make clear that the operation itself continues. */

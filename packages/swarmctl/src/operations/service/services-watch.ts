@@ -12,6 +12,7 @@ import { PortReporter } from "../rollout/port-reporter.ts";
 import { ServiceView } from "../rollout/service-view.ts";
 import { WatchedService } from "../rollout/watched-service.ts";
 import { type NextMessage, watchActions, watchSwarm } from "../watch-swarm.ts";
+import { loadWayBack } from "./load-way-back.ts";
 import { RolloutOutput } from "./rollout-output.ts";
 
 export interface WatchOptions {
@@ -111,6 +112,7 @@ export class ServicesWatch {
     const { now } = this.#context;
     const all = [...this.#services.values()];
     for (;;) {
+      await this.#loadWaysBack(all);
       this.#look(all, now() >= deadlineMs);
       if (noteRollouts(all)) this.#look(all, false);
       const failed = all.find(({ progress: { verdict } }) => hasFailed(verdict));
@@ -131,6 +133,15 @@ export class ServicesWatch {
     }
   }
 
+  async #loadWaysBack(all: readonly WatchedService[]): Promise<void> {
+    for (const watched of all) {
+      const { service, tasks } = watched.view ?? {};
+      if (service === undefined || findHoldReason(service) !== "promotion") continue;
+      const release = { service, stack: this.#options.stack };
+      watched.wayBack ??= await loadWayBack(this.#context, release, tasks);
+    }
+  }
+
   #look(all: readonly WatchedService[], isOutOfTime: boolean): void {
     const nowMs = this.#context.now();
     if (all.some(({ isStarting }) => isStarting)) this.#startingMs = nowMs;
@@ -142,7 +153,8 @@ export class ServicesWatch {
       for (const line of this.#ports.take(service, this.#nodes, isLast || isOutOfTime))
         this.#output.say(line);
       this.#output.report(progress);
-      const waiting = service && describeWaiting(service, this.#options.stack);
+      const waiting =
+        service && describeWaiting(service, watched.wayBack ?? {}, this.#options.stack);
       if (waiting !== undefined && waiting !== watched.waiting) this.#output.say(waiting);
       watched.waiting = waiting;
       const isStaged = service !== undefined && findHoldReason(service) === "staged";

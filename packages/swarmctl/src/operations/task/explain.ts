@@ -1,5 +1,6 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
+import { isUpdatePaused } from "@swarmkit/spec";
 import { statusRecords } from "@swarmkit/spec/backups";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
 import {
@@ -8,13 +9,13 @@ import {
   hasLostData,
   listCreatedVolumes,
   placeOf,
-  readStackHistory,
   type TaskExplanation,
   type TaskFacts,
 } from "@swarmkit/spec/problems";
-import { readSwarm } from "../../client/load-state.ts";
+import { stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../command/context.ts";
 import { loadBrokenRules } from "../service/load-broken-rules.ts";
+import { loadWayBack } from "../service/load-way-back.ts";
 import { loadPendingCheck } from "./load-pending-check.ts";
 
 type ServiceFacts = Omit<TaskFacts, "siblings">;
@@ -31,9 +32,11 @@ export async function loadFacts(
     context.client.call("ListNodes", {}),
   ]);
   const brokenRules = service && (await loadBrokenRules(context, service));
-  const history =
-    service && (await readSwarm(context.client, (state) => readStackHistory(service, state)));
-  return { service, nodes, tasks, brokenRules, history, nowMs: context.nowMs };
+  const wayBack =
+    service && isUpdatePaused(service)
+      ? await loadWayBack(context, { service, stack: stackOf(service) }, tasks)
+      : undefined;
+  return { service, nodes, tasks, brokenRules, wayBack, nowMs: context.nowMs };
 }
 
 /** `quoted` is the task whose log belongs to the explanation. */

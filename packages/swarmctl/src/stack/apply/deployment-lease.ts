@@ -146,9 +146,10 @@ export class DeploymentLease {
       error instanceof CliError && ["interrupted", "timeout", "unavailable"].includes(error.kind);
     if (!isStop || this.#pending.length === 0) return error;
     const reason = error.kind === "interrupted" ? "" : `${error.parts.why}, but `;
+    // A stopped command cannot ask whether the rollback is safe, but its dry run does.
     const wayBack =
       this.#hasWayBack && this.#mayHaveWritten
-        ? `, or 'swarmctl stack rollback ${stack}' to undo it`
+        ? `, or 'swarmctl stack rollback ${stack} --dry-run' to see how to undo it`
         : "";
     const parts = {
       what: error.kind === "unavailable" ? "lost contact with the managers" : error.parts.what,
