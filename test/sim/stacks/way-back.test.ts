@@ -109,6 +109,13 @@ describe("after the database has migrated its files", () => {
     expect(await run("stack rollback shop", 1)).toContain("db:good-2 has run");
   });
 
+  test("a rename does not hide the later image", async () => {
+    const { run, toFiles } = await start();
+    const renamed = toFiles("good-2", "good-1")["compose.yaml"].replace("  db:", "  pg:");
+    await run("stack deploy --prune --yes shop", 0, { files: { "compose.yaml": renamed } });
+    expect(await run("stack rollback --yes shop", 1)).toContain("downgrade:shop_pg:/data");
+  });
+
   test("Docker's defaults only warn", async () => {
     const { deploy, run } = await start({ defaults: "docker" });
     await deploy("good-2", "good-1");

@@ -91,15 +91,20 @@ export function findPartialRelease(
  * about that service, and an automatic one is stated in its spec.
  */
 export function findDowngrade(
-  { action, after, before, name }: ProposedService,
-  { facts: { intent }, state }: Proposal,
+  { action, after, before }: ProposedService,
+  { facts: { intent }, removedServices, state }: Proposal,
 ): Objections {
-  if (action !== "restore" || !intent?.stack || before === undefined) return undefined;
+  if (action !== "restore" || !intent?.stack) return undefined;
   const sources = listWrites(after).map(({ source }) => source);
-  const found = compareImages(state, before, listImages(after.task)).find(
-    ({ kind, mount }) => kind === "downgrade" && sources.includes(mount.source),
-  );
+  // A service that is recreated under its former name takes the data from one that is removed.
+  const holders = before ? [before] : sources.length > 0 ? [...removedServices.values()] : [];
+  const found = holders
+    .flatMap((holder) =>
+      compareImages(state, holder, listImages(after.task)).map((it) => ({ ...it, holder })),
+    )
+    .find(({ kind, mount }) => kind === "downgrade" && sources.includes(mount.source));
   if (found === undefined) return undefined;
+  const name = serviceName(found.holder);
   const [image] = found.image.split("@");
   const services = listServices(state, intent.stack);
   const undone = services
@@ -119,7 +124,7 @@ export function findDowngrade(
     remedy:
       offers.length > 0 ? `to roll back only the unfinished updates, run ${commands}` : otherWay,
     action: offers.length === 1 ? offers[0]?.action : undefined,
-    risk: nameDowngrade(state, before, found.mount),
+    risk: nameDowngrade(state, found.holder, found.mount),
   };
 }
 
