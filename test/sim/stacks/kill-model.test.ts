@@ -72,11 +72,7 @@ async function killEverywhere(start, command, [from, to]) {
     );
     seen.add(problem ? "stalled" : "completed");
     if (problem === undefined) continue;
-    const advised = /'swarmctl (stack rollback [^']*)'/.exec(problem.remedy)?.[1];
-    // Only a database that has run its new image keeps the rollback from being advised.
-    if (advised === undefined)
-      expect(world.listDiffering(from).join(), where).toMatch(/shop_(pg_main|postgres)/);
-    const line = advised ?? `stack rollback shop --to ${known}`;
+    const line = world.findRollback(from, known);
     const goesBack = index % 2 === 0 && command.files !== undefined;
     await expectSuccess(world, goesBack ? { line, user: command.user } : command);
     expectVersion(world, goesBack ? from : to, where);

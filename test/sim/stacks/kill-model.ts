@@ -159,6 +159,15 @@ export class KillWorld extends Swarm {
     return findProblems(facts).find(({ code }) => code === "deployment-interrupted")?.reasons[0];
   }
 
+  /** Returns the advised rollback. Only a database on its new image may keep it from being advised. */
+  findRollback(to: Version, revision: number): string {
+    const remedy = this.problem?.remedy ?? "";
+    const advised = /'swarmctl (stack rollback [^']*)'/.exec(remedy)?.[1];
+    const hasNewDatabase = /shop_(pg_main|postgres)/.test(this.listDiffering(to).join());
+    if (advised === undefined && !hasNewDatabase) throw new Error(`no rollback in: ${remedy}`);
+    return advised ?? `stack rollback shop --to ${revision}`;
+  }
+
   /** As stored, oldest first. */
   get outcomes() {
     const revisions = [...listRecords(this.view, stackRecords).values()];
