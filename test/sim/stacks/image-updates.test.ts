@@ -343,6 +343,29 @@ test("a tag that moves back takes a service with it, unless the newer image has 
   expect(listDigests()).toEqual([first, second]);
 });
 
+const logins = {
+  anonymous: "",
+  owner: btoa('{"username":"ci","password":"right"}'),
+  guesser: btoa('{"username":"ci","password":"wrong"}'),
+};
+
+test.each(Object.entries(logins))("a rate limit of %s delays nobody else", async (own, auth) => {
+  const world = await createWorld();
+  for (const [name, login] of Object.entries(logins)) {
+    const flags = `--name ${name} --auto-update${login && " --with-registry-auth"}`;
+    await world.run({ line: `service create ${flags} app:1`, logins: { "docker.io": login } });
+  }
+  const listStates = () => world.ctl("image outdated --format {{.Service}}={{.State}}");
+  Object.assign(world, { limitedAuth: auth, limitedUntil: world.swarm.now + 30 * minuteMs });
+  await listStates();
+  world.limitedUntil = 0;
+  world.push("app:1");
+  await world.pass(6 * minuteMs);
+  expect(await listStates()).toBe(`${own}=unknown\n`);
+  await world.pass(25 * minuteMs);
+  expect(await listStates()).toBe("");
+});
+
 test("a deployer checks the images of its own stacks only", async () => {
   const world = await createWorld();
   await world.ctl(deploy, stack('{ image: "app:1" }'));

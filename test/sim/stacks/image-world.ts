@@ -1,5 +1,5 @@
 // A swarm with the real image watcher, a registry whose tags move, and backups that take time and can fail.
-import type { Service } from "../../../packages/proto/gen/types.ts";
+import type { ResolveImageRequest, Service } from "../../../packages/proto/gen/types.ts";
 import { statusRecords } from "../../../packages/spec/src/backups/index.ts";
 import { isUpdateUnderWay } from "../../../packages/spec/src/index.ts";
 import { isUpdateHeld } from "../../../packages/spec/src/releases/index.ts";
@@ -47,6 +47,8 @@ export class ImageWorld extends Swarm {
   areBackupsFailing = false;
   /** Until this time, the registry answers with status 429. */
   limitedUntil = 0;
+  /** If set, the limit applies only to requests with these credentials. */
+  limitedAuth: string | undefined;
   readonly #random: Random;
   readonly #jobs: LeaderJobs<ImageJob, ImageResult>;
   readonly #api: ImageCheckApi;
@@ -142,11 +144,11 @@ export class ImageWorld extends Swarm {
   }
 
   #createRegistry(): ConstructorParameters<typeof ImageCheckApi>[0]["images"] {
-    const findDigest = async ({ image }: { readonly image: string }): Promise<string> => {
+    const findDigest = async ({ image, registryAuth }: ResolveImageRequest): Promise<string> => {
       this.observer?.requested(image, this.#isLookup);
       const retryAfterMs = this.limitedUntil - this.swarm.now;
-      if (retryAfterMs > 0)
-        throw new RateLimitError("status 429", { registry: "docker.io", retryAfterMs });
+      if (retryAfterMs > 0 && registryAuth === (this.limitedAuth ?? registryAuth))
+        throw new RateLimitError("status 429", retryAfterMs);
       const digest = this.tags.get(image);
       if (this.isRegistryDown || digest === undefined) throw new Error("the registry is down");
       return digest;

@@ -47,6 +47,7 @@ export {
   listServiceImages,
   listTrackedImages,
   type ServiceImage,
+  toLimitKey,
   toLookupKey,
   untrackedReasons,
   withNewerImages,

@@ -1,10 +1,11 @@
 // The images of a service, and the tags in which newer ones can appear.
 import type { Platform, ServiceSpec } from "@swarmkit/proto/types";
+import { hashId } from "../fnv.ts";
 import { formatImageName, parseImageName } from "../image-name.ts";
 import { readLabel } from "../labels.ts";
 import { isPlatform } from "../platform.ts";
 import { listMembers, type Member, mapMembers } from "../pods/members.ts";
-import { registryAuthFor } from "../registry-credentials.ts";
+import { readRegistryCredentials, registryAuthFor } from "../registry-credentials.ts";
 import { imageLabel } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { formatPlatform, toPlacementPlatform } from "./platforms.ts";
@@ -42,6 +43,16 @@ export function listTrackedImages(spec: ServiceSpec): readonly ServiceImage[] {
 /** Images with the same key share one lookup. A service must not get an answer through the credentials of another. */
 export function toLookupKey({ registryAuth, tag }: ServiceImage): string {
   return `${tag} ${registryAuth}`;
+}
+
+/**
+ * A registry limits each account separately, and all anonymous requests together. The password counts too, or a wrong
+ * one could get another user's account paused.
+ */
+export function toLimitKey({ registry, registryAuth }: ServiceImage): string {
+  const credentials = readRegistryCredentials(registryAuth);
+  if (credentials === undefined) return registry;
+  return `${registry}/${hashId(JSON.stringify(credentials)).toString(36)}`;
 }
 
 /** `digests` has the new digest of each image that changes. The platforms stay, because the user may have chosen them. */

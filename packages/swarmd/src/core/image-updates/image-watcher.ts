@@ -3,7 +3,7 @@
 // backup requests, and services as a client would. It has no deadline while the checks are off.
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
-import { describeLostPlatform, listTrackedImages } from "@swarmkit/spec/images";
+import { describeLostPlatform, listTrackedImages, toLimitKey } from "@swarmkit/spec/images";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { ControlContext } from "../control/context.ts";
 import { isEqual } from "../lib/equal.ts";
@@ -182,7 +182,7 @@ function planUpdate(
         recordFailure(tx, service.id, shorten(`its backup has failed: ${backup.error}`)),
       );
     if (backup !== "missing" && backup !== "ready") continue;
-    if (images.some(({ registry }) => findRetryAt(store, registry, wallNow) > wallNow)) continue;
+    if (images.some((it) => findRetryAt(store, it, wallNow) > wallNow)) continue;
     return {
       kind: "inspect",
       serviceId: service.id,
@@ -220,9 +220,9 @@ function forgetUnused(store: Batch, services: readonly Service[], wallNow: Milli
       else changeWatch(tx, id, { checks, ...(checks.length === 0 && { failure: "", ticket: 0 }) });
     });
   }
-  const used = new Set([...images.values()].flat().map(({ registry }) => registry));
-  for (const [registry, { retryAt }] of listRecords(store, limitRecords)) {
-    if (!used.has(registry) && retryAt <= wallNow)
-      store.update((tx) => removeRecord(tx, limitRecords, registry));
+  const used = new Set([...images.values()].flat().map(toLimitKey));
+  for (const [key, { retryAt }] of listRecords(store, limitRecords)) {
+    if (!used.has(key) && retryAt <= wallNow)
+      store.update((tx) => removeRecord(tx, limitRecords, key));
   }
 }

@@ -1,7 +1,12 @@
 // Decides which tag to look up next, and stores the answers.
 import type { Service } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
-import { listTrackedImages, type ServiceImage, toLookupKey } from "@swarmkit/spec/images";
+import {
+  listTrackedImages,
+  type ServiceImage,
+  toLimitKey,
+  toLookupKey,
+} from "@swarmkit/spec/images";
 import type { Millis } from "../lib/time.ts";
 import { shorten } from "../notify/announcer.ts";
 import { changeWatch, findWatch, limitRecords } from "../records/image-watch.ts";
@@ -23,8 +28,8 @@ export interface LookupJob {
 
 export interface RegistryFailure {
   readonly error: string;
-  /** Set if a registry has returned status 429. `retryAfterMs` is 0 unless it has named a time. */
-  readonly limit?: { readonly registry: string; readonly retryAfterMs: Millis } | undefined;
+  /** Set for status 429. `key` is from `toLimitKey`, and `retryAfterMs` is 0 unless it has named a time. */
+  readonly limit?: { readonly key: string; readonly retryAfterMs: Millis } | undefined;
 }
 
 export type LookupResult = { readonly digest: string } | RegistryFailure;
@@ -41,7 +46,7 @@ export function findNextLookup(
       const waitMs = check?.error ? Math.min(intervalMs, retryMs) : intervalMs;
       // A time far in the future comes from a clock that was wrong.
       const dueAt = check && check.checkedAt < wallNow + waitMs ? check.checkedAt + waitMs : 0;
-      return { serviceId, own, dueAt: Math.max(dueAt, findRetryAt(view, own.registry, wallNow)) };
+      return { serviceId, own, dueAt: Math.max(dueAt, findRetryAt(view, own, wallNow)) };
     }),
   );
   const [first] = uses.sort((left, right) => left.dueAt - right.dueAt);
@@ -54,13 +59,13 @@ export function findNextLookup(
 
 export function recordLookup(
   store: Batch,
-  { image: { registry }, users }: LookupJob,
+  { image: asked, users }: LookupJob,
   result: LookupResult,
   checkedAt: Millis,
 ): void {
   // A client's request may have met the limit meanwhile.
-  if ("digest" in result && findRetryAt(store, registry, checkedAt) <= checkedAt)
-    store.update((tx) => removeRecord(tx, limitRecords, registry));
+  if ("digest" in result && findRetryAt(store, asked, checkedAt) <= checkedAt)
+    store.update((tx) => removeRecord(tx, limitRecords, toLimitKey(asked)));
   const [latest, error] = "digest" in result ? [result.digest, ""] : ["", shorten(result.error)];
   for (const { image, serviceId } of users) {
     const service = store.get("service", serviceId);
@@ -78,17 +83,17 @@ export function recordLookup(
 
 export function recordLimit(
   tx: WriteTransaction,
-  { registry, retryAfterMs }: NonNullable<RegistryFailure["limit"]>,
+  { key, retryAfterMs }: NonNullable<RegistryFailure["limit"]>,
   wallNow: Millis,
 ): void {
-  const count = findRecord(tx, limitRecords, registry)?.count ?? 0;
+  const count = findRecord(tx, limitRecords, key)?.count ?? 0;
   const delayMs = Math.max(backOffDelayMs(limitDelays, count), retryAfterMs);
   const retryAt = wallNow + Math.min(delayMs, retryAfterMsMax);
-  putRecord(tx, limitRecords, registry, { retryAt, count: count + 1 });
+  putRecord(tx, limitRecords, key, { retryAt, count: count + 1 });
 }
 
-/** Returns the time before which the registry must get no request, which may have passed. */
-export function findRetryAt(view: ReadView, registry: string, wallNow: Millis): Millis {
-  const retryAt = findRecord(view, limitRecords, registry)?.retryAt ?? 0;
+/** Returns the time before which the registry must get no request with these credentials, which may have passed. */
+export function findRetryAt(view: ReadView, image: ServiceImage, wallNow: Millis): Millis {
+  const retryAt = findRecord(view, limitRecords, toLimitKey(image))?.retryAt ?? 0;
   return retryAt > wallNow + 2 * retryAfterMsMax ? 0 : retryAt;
 }

@@ -44,7 +44,7 @@ export const watchRecords: RecordKind<ImageWatch> = defineRecordKind<ImageWatch>
   { ...noWatch, checks: json((list) => selectLike(list, anyCheck)) },
 );
 
-/** Keyed by a registry that has returned status 429, until it answers again. */
+/** Keyed by `toLimitKey`, from a status 429 until the registry answers those credentials again. */
 export const limitRecords: RecordKind<{ readonly retryAt: number; readonly count: number }> =
   defineRecordKind(resourceKinds.registryLimit, "The rate limits of registries", {
     retryAt: 0,

@@ -143,7 +143,7 @@ test.each([
       const request = { image: `${host}/app:1`, registryAuth: "", stack: "" };
       await expect(
         new ImageApi(() => noNodes).findDigest(request, signal, localPrincipal),
-      ).rejects.toMatchObject({ limit: { registry: host, retryAfterMs } });
+      ).rejects.toMatchObject({ retryAfterMs });
     }
   },
 );

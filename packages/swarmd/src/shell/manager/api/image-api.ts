@@ -170,10 +170,7 @@ export class ImageApi {
       if (!(error instanceof RefusalError)) throw error;
       const message = `registry ${name.registry}: ${error.message}`;
       if ("retryAfterMs" in error && typeof error.retryAfterMs === "number")
-        throw new RateLimitError(message, {
-          registry: name.registry,
-          retryAfterMs: error.retryAfterMs,
-        });
+        throw new RateLimitError(message, error.retryAfterMs);
       throw new RefusalError(error.code, message, { cause: error });
     }
   }

@@ -10,6 +10,7 @@ import {
   describeLostPlatform,
   listServiceImages,
   type ServiceImage,
+  toLimitKey,
   toLookupKey,
   untrackedReasons,
 } from "@swarmkit/spec/images";
@@ -26,6 +27,7 @@ import { localPrincipal, type Principal } from "../../../core/model/principal.ts
 import { messageOf } from "../../base/message-of.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { RateLimitError } from "../registry/rate-limit.ts";
+import type { ImageDescription } from "../registry/registry-client.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { ImageApi } from "./image-api.ts";
 
@@ -81,15 +83,23 @@ export class ImageCheckApi {
 
   async perform(job: ImageJob, signal: AbortSignal): Promise<ImageResult> {
     const { images } = this.#options;
-    try {
-      if (job.kind === "lookup")
-        return { digest: await images.findDigest(toRequest(job.image), signal, localPrincipal) };
-      const found = [];
-      for (const image of job.images) found.push(await images.describe(toRequest(image), signal));
-      return { found, signatures: await images.findSignatures(job.spec, job.serviceId) };
-    } catch (error) {
-      return toFailure(error);
+    if (job.kind === "lookup")
+      return await images.findDigest(toRequest(job.image), signal, localPrincipal).then(
+        (digest) => ({ digest }),
+        (error) => toFailure(error, job.image),
+      );
+    const found: ImageDescription[] = [];
+    for (const image of job.images) {
+      try {
+        found.push(await images.describe(toRequest(image), signal));
+      } catch (error) {
+        return toFailure(error, image);
+      }
     }
+    return await images.findSignatures(job.spec, job.serviceId).then(
+      (signatures) => ({ found, signatures }),
+      (error) => ({ error: messageOf(error) }),
+    );
   }
 
   async #lookUp(
@@ -100,7 +110,7 @@ export class ImageCheckApi {
   ): Promise<Answer> {
     const { images, store, wallNow } = this.#options;
     const [own] = group as [ServiceImage];
-    const retryAt = findRetryAt(store.view(), own.registry, wallNow());
+    const retryAt = findRetryAt(store.view(), own, wallNow());
     if (retryAt > wallNow()) {
       const time = new Date(retryAt).toISOString().replace(/\.\d+/, "");
       return {
@@ -112,7 +122,7 @@ export class ImageCheckApi {
       if (!checksPlatforms || group.every((it) => it.digest === digest)) return { digest };
       return await images.describe(toRequest(own), signal, principal);
     } catch (error) {
-      const failure = toFailure(error);
+      const failure = toFailure(error, own);
       const { limit } = failure;
       if (limit)
         store.batch((batch) => batch.update((tx) => recordLimit(tx, limit, Math.floor(wallNow()))));
@@ -149,7 +159,8 @@ function toRequest({ registryAuth, tag }: ServiceImage): Parameters<ImageApi["de
   return { image: tag, registryAuth, stack: "" };
 }
 
-function toFailure(error: unknown): RegistryFailure {
-  const limit = error instanceof RateLimitError ? error.limit : undefined;
-  return { error: messageOf(error), limit };
+function toFailure(error: unknown, image: ServiceImage): RegistryFailure {
+  if (!(error instanceof RateLimitError)) return { error: messageOf(error) };
+  const limit = { key: toLimitKey(image), retryAfterMs: error.retryAfterMs };
+  return { error: error.message, limit };
 }

@@ -3,11 +3,11 @@ import type { HttpAnswer } from "../../base/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
 export class RateLimitError extends RefusalError {
-  readonly limit: { readonly registry: string; readonly retryAfterMs: number };
+  readonly retryAfterMs: number;
 
-  constructor(message: string, limit: RateLimitError["limit"]) {
+  constructor(message: string, retryAfterMs: number) {
     super("unavailable", message);
-    this.limit = limit;
+    this.retryAfterMs = retryAfterMs;
   }
 }
 
