@@ -6,6 +6,8 @@ import { env } from "node:process";
 import { describe, expect, test } from "vitest";
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import { watchRecords } from "../../../packages/swarmd/src/core/records/image-watch.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
 import { digestOf, ImageWorld, type Observer, type Quality } from "./image-world.ts";
 import { callAs, type MoreApis } from "./user-calls.ts";
@@ -341,6 +343,22 @@ test("a tag that moves back takes a service with it, unless the newer image has 
   world.tags.set("db:1", first);
   await world.pass(6 * minuteMs);
   expect(listDigests()).toEqual([first, second]);
+});
+
+test("a failure without checks writes no record, and a later label does not retry it", async () => {
+  const world = new ImageWorld();
+  const first = world.push("app:1");
+  await world.ctl(`service create --name web ${rollsBack} app:1`);
+  world.push("app:1", "crashing");
+  await world.ctl("image update -d web");
+  await world.pass(minuteMs);
+  expect(listRecords(world.view, watchRecords).size).toBe(0);
+  expect(await world.ctl("image outdated")).toContain("has already failed");
+  await world.ctl("cluster update --check-images 5m");
+  await world.ctl("service update web --auto-update");
+  await world.pass(6 * minuteMs);
+  expect(await world.ctl("service history web")).not.toContain("automatic update");
+  expect(digestOf(world.service("web"))).toBe(first);
 });
 
 const logins = {

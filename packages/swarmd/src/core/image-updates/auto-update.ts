@@ -28,7 +28,13 @@ import { updateService } from "../control/services.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
-import { changeWatch, findWatch, type ImageWatch, remember } from "../records/image-watch.ts";
+import {
+  changeWatch,
+  findWatch,
+  type ImageWatch,
+  listBarred,
+  remember,
+} from "../records/image-watch.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
@@ -72,7 +78,7 @@ export function listDueImages(
 
 /** Says why a newer digest is not being released automatically. Empty if it is, or if nobody would expect that. */
 export function explainWait(view: ReadView, service: Service, digest: string, now: Millis): string {
-  if (findWatch(view, service.id).barred.includes(digest))
+  if (listBarred(view, service).includes(digest))
     return "the newer image has already failed, or was rolled back or replaced";
   const obstacle = readPolicy(autoUpdatePolicy, service.spec) && findObstacle(view, service, now);
   return obstacle ? `not updated automatically: ${obstacle}` : "";

@@ -11,7 +11,7 @@ import {
   shorten,
 } from "../notify/announcer.ts";
 import { type Notice, notificationRecords, receiverRecords } from "../notify/records.ts";
-import { changeWatch, findWatch, remember } from "../records/image-watch.ts";
+import { changeWatch, findWatch, listBarred, remember } from "../records/image-watch.ts";
 import { listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { explainWait, listDueImages } from "./auto-update.ts";
@@ -74,7 +74,7 @@ function findNews(
   now: Millis,
 ): News | undefined {
   const { name } = service.spec.annotations;
-  const { applied, barred, checks } = findWatch(view, service.id);
+  const { applied, checks } = findWatch(view, service.id);
   const toNews = (
     state: NonNullable<Notice["image"]>["state"],
     digest: string,
@@ -102,7 +102,8 @@ function findNews(
     const title = `An automatic update of service ${name} to a newer ${own.tag} has started`;
     return applied.includes(latest) ? toNews("updating", latest, title) : undefined;
   }
-  if (barred.includes(latest) || listDueImages(view, service, now).length > 0) return undefined;
+  if (listBarred(view, service).includes(latest) || listDueImages(view, service, now).length > 0)
+    return undefined;
   const why = explainWait(view, service, latest, now) || `the tag now points to ${latest}`;
   return toNews("outdated", latest, `Service ${name} has a newer ${own.tag} available`, {
     why,

@@ -1,10 +1,13 @@
 // What the leader knows about newer images. Times are Unix milliseconds.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { listServiceImages } from "@swarmkit/spec/images";
+import { autoUpdatePolicy, checkImagesPolicy, listServiceImages } from "@swarmkit/spec/images";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { defineRecordKind, json, type RecordKind, selectLike } from "@swarmkit/spec/records";
+import { type noRevision, readRevisionSpec, revisionRecords } from "@swarmkit/spec/releases";
+import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, putRecord } from "./records.ts";
+import { findRecord, findResources, putRecord } from "./records.ts";
 
 const rememberedMax = 50;
 
@@ -67,12 +70,51 @@ export function remember(old: readonly string[], added: readonly string[]): read
   return [...old.filter((it) => !added.includes(it)), ...new Set(added)].slice(-rememberedMax);
 }
 
-/** Keeps automatic updates from bringing back the images that the next spec drops. */
-export function barDroppedImages(tx: WriteTransaction, service: Service, next: ServiceSpec): void {
+/** Returns the service's earlier revisions, oldest first. One that was too large has no spec. */
+export function listRevisions(
+  view: ReadView,
+  serviceId: string,
+): readonly (typeof noRevision & { readonly spec: ServiceSpec | undefined })[] {
+  return findResources(view, revisionRecords, `${serviceId}/`)
+    .map((it) => ({ ...revisionRecords.read(it), spec: readRevisionSpec(it) }))
+    .sort((left, right) => left.number - right.number);
+}
+
+/** Without automatic updates, the service's history has the failures from while the swarm did not check. */
+export function listBarred(view: ReadView, { id, spec }: Service): readonly string[] {
+  const { barred } = findWatch(view, id);
+  if (readPolicy(autoUpdatePolicy, spec)) return barred;
+  const failed = listRevisions(view, id).flatMap((old, index, all) =>
+    old.spec && old.outcome !== "deployed"
+      ? listDropped(old.spec, all[index + 1]?.spec ?? spec)
+      : [],
+  );
+  return remember(failed, barred);
+}
+
+/** Keeps automatic updates from bringing back the images that the next spec drops. Writes nothing unless the feature is in use. */
+export function barDroppedImages(
+  tx: WriteTransaction,
+  service: Service,
+  next: ServiceSpec,
+  hasWorked: boolean,
+): void {
+  const [wasAutomatic, isAutomatic] = [service.spec, next].map((it) =>
+    readPolicy(autoUpdatePolicy, it),
+  );
+  // A user who replaces a working image may be going back to an earlier one.
+  const dropped = hasWorked && !wasAutomatic ? [] : listDropped(service.spec, next);
+  if (dropped.length === 0 && !isAutomatic) return;
+  const cluster = findCluster(tx);
+  const isChecked = cluster !== undefined && isPolicySet(checkImagesPolicy, cluster.spec);
+  if (!isChecked && !wasAutomatic && !isAutomatic) return;
+  const barred = remember(listBarred(tx, service), dropped);
+  if (barred.length > 0) changeWatch(tx, service.id, { barred });
+}
+
+function listDropped(spec: ServiceSpec, next: ServiceSpec): readonly string[] {
   const kept = listServiceImages(next).map(({ digest }) => digest);
-  const dropped = listServiceImages(service.spec)
+  return listServiceImages(spec)
     .filter(({ digest, untracked }) => digest && untracked !== "pushed" && !kept.includes(digest))
     .map(({ digest }) => digest);
-  if (dropped.length === 0) return;
-  changeWatch(tx, service.id, { barred: remember(findWatch(tx, service.id).barred, dropped) });
 }

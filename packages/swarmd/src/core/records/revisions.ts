@@ -2,8 +2,6 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { rootAuthor } from "@swarmkit/spec/access";
 import { statusRecords } from "@swarmkit/spec/backups";
-import { autoUpdatePolicy } from "@swarmkit/spec/images";
-import { readPolicy } from "@swarmkit/spec/policies";
 import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import {
   describeCurrent,
@@ -56,9 +54,7 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
     nextAuthor: tx.author,
     nextDigest,
   };
-  // A user who replaces a working image may be going back to an earlier one.
-  if (record.outcome !== "deployed" || readPolicy(autoUpdatePolicy, service.spec))
-    barDroppedImages(tx, service, next.spec);
+  barDroppedImages(tx, service, next.spec, record.outcome === "deployed");
   const key = revisionKey(service.id, current.number);
   putRecord(tx, revisionRecords, key, record, toRevisionPayload(service.spec));
   // A series of failures must not push out the revision that the tasks still run.
