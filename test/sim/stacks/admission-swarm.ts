@@ -16,6 +16,9 @@ export class AdmissionSwarm extends Swarm {
     const handlers = {
       ...given,
       GetGateway: () => ({}),
+      ResolveImage: ({ image }) => ({
+        image: image.replace("moving:1", `$&@sha256:${"a".repeat(64)}`),
+      }),
       ListManagers: () => ({ managers: [{ usersAddress: "manager:4243" }] }),
       AddUser: (request) =>
         this.swarm.write((tx) => admitted("AddUser", () => succeed({}))(request, tx, {})).value,

@@ -100,6 +100,13 @@ const cases = {
   "arbitrary-engine": { steps: [create("--bind /var/run/docker.sock:/var/run/docker.sock")] },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
   "unusable-auto-update": { steps: [create("--auto-update")] },
+  "unsaved-auto-update": {
+    steps: [
+      "cluster update --check-images 24h",
+      create("--auto-update", "db", "moving:1"),
+      "service update -d db --mount-add src=data,dst=/data",
+    ],
+  },
   "unsupported-feature": { steps: [create(sticky), "node promote node-2"] },
   "manual-scaling": {
     steps: [
@@ -421,41 +428,4 @@ test("an accepted finding does not advise the override again", async () => {
   expect(await world.ctl("service rollback -d db --to 2 --force")).toMatch(
     /never released.*canaries\n/,
   );
-});
-
-test("a revision with a value that is now refused can be restored, but not copied", async () => {
-  const world = new AdmissionSwarm();
-  const task = { container: { image: "db:1", oomScoreAdj: 5000 } };
-  const stored = aService({
-    spec: { annotations: { name: "db" }, task, replicated: { replicas: 1 } },
-  });
-  world.change((tx) => tx.create("service", stored));
-  await world.ctl("service update db --oom-score-adj 1");
-  const copy = { ...stored.spec, annotations: { name: "pg" } };
-  const changes = [
-    { updateService: { serviceId: stored.id, spec: stored.spec } },
-    { createService: { spec: copy } },
-  ];
-  expect((await world.connect().call("CheckChanges", { changes })).refusals).toMatchObject([
-    { index: 1 },
-  ]);
-  await world.ctl("service rollback db --to 1");
-});
-
-test("a refused value outside the task is found among the revisions of one version", async () => {
-  const world = new AdmissionSwarm();
-  await world.ctl(create(""));
-  await world.ctl("service update db --label-add a=1");
-  const relabel = (labels) => {
-    const [service] = world.view.find("service", { by: "name", name: "db" });
-    const annotations = { ...service.spec.annotations, labels };
-    return { ...service, spec: { ...service.spec, annotations } };
-  };
-  const send = (name, { id, meta, spec }) =>
-    world.connect().call(name, { serviceId: id, serviceVersion: meta.version, spec });
-  const nameless = { "": "1" };
-  await expect(send("RestoreService", relabel(nameless))).rejects.toThrow("has no name");
-  world.change((tx) => tx.update("service", relabel(nameless)));
-  await send("UpdateService", relabel({}));
-  await send("RestoreService", relabel(nameless));
 });

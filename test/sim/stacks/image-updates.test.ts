@@ -345,6 +345,67 @@ test("a tag that moves back takes a service with it, unless the newer image has 
   expect(listDigests()).toEqual([first, second]);
 });
 
+test("data without a backup schedule gets one warning, whichever change exposes it", async () => {
+  const world = await createWorld();
+  const data = "--mount src=data,dst=/data";
+  const steps = {
+    [`create --name db ${data} db:1`]: false,
+    "update db --auto-update": true,
+    "update db --env-add A=1": false,
+    [`update db ${backedUp}`]: false,
+    "update db --backup none": true,
+    "create --name web --auto-update app:1": false,
+    "update web --mount-add src=files,dst=/files,readonly": false,
+    "update web --mount-add src=uploads,dst=/uploads": true,
+  };
+  for (const [line, isWarned] of Object.entries(steps)) {
+    const output = await world.ctl(`service ${line}`);
+    expect(/without a backup.*; set .*--backup/.test(output), `${line}: ${output}`).toBe(isWarned);
+  }
+});
+
+test("the notices of an automatic update say what has happened to the data", async () => {
+  const world = await createWorld();
+  const flags = {
+    web: rollsBack,
+    bare: "--volume one:/data",
+    saved: `--volume two:/data ${backedUp}`,
+  };
+  for (const [name, more] of Object.entries(flags))
+    await world.ctl(`service create --name ${name} --auto-update ${more} db:1`);
+  world.push("db:1", "crashing");
+  for (const areBackupsFailing of [true, false])
+    await Object.assign(world, { areBackupsFailing }).pass(8 * minuteMs);
+  const lines = world.notices
+    .filter(({ image }) => image !== undefined)
+    .toSorted((left, right) => left.name.localeCompare(right.name))
+    .flatMap(({ reasons, title }) => [
+      title,
+      ...reasons.map((it) => `  ${it.why}\n  ${it.remedy}`),
+    ]);
+  expect(`\n${lines.join("\n")}\n`).toMatchInlineSnapshot(`
+    "
+    An automatic update of service bare to a newer db:1 has started
+      the newer image may migrate the data in /data, and no backup was made first
+      check the application, and give the service a backup schedule before its next update
+    An automatic update of service bare to a newer db:1 has failed
+      the update is paused until you decide; the newer image may have changed the data in /data, and no backup was made first
+      run 'swarmctl task why bare'
+    Service saved has a newer db:1 available
+      not updated automatically: its backup has failed: the disk is full
+      run 'swarmctl backup run saved', and then 'swarmctl image update saved'
+    An automatic update of service saved to a newer db:1 has started
+    An automatic update of service saved to a newer db:1 has failed
+      the update is paused until you decide; the newer image may have changed the data in /data, and a backup was made first
+      run 'swarmctl task why saved'; if the previous image cannot read the data, restore that backup, which 'swarmctl backup ls saved' lists
+    An automatic update of service web to a newer db:1 has started
+    An automatic update of service web to a newer db:1 has failed
+      the service returns to its previous image, and the newer one is not tried again
+      run 'swarmctl task why web'
+    "
+  `);
+});
+
 test("a failure without checks writes no record, and a later label does not retry it", async () => {
   const world = new ImageWorld();
   const first = world.push("app:1");

@@ -21,7 +21,7 @@ import {
   findSwappedDirectories,
   findWritersAtOldHome,
 } from "./home-rules.ts";
-import { findUnusableAutoUpdate } from "./image-rules.ts";
+import { findUnsavedAutoUpdate, findUnusableAutoUpdate } from "./image-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
@@ -261,6 +261,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A service or a volume is no longer backed up",
     service: findDroppedBackups,
     removedService: findUnsavedVolumes,
+  },
+  "unsaved-auto-update": {
+    summary: "A service with data is updated automatically, and has no backup schedule",
+    key: "image",
+    service: findUnsavedAutoUpdate,
   },
   "expiring-credentials": {
     summary: "Registry credentials expire soon, after which nodes cannot pull the image",

@@ -44,6 +44,7 @@ export {
 } from "./records.ts";
 export {
   describeLostPlatform,
+  listDataPaths,
   listServiceImages,
   listTrackedImages,
   type ServiceImage,

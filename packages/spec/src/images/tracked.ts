@@ -6,6 +6,7 @@ import { readLabel } from "../labels.ts";
 import { isPlatform } from "../platform.ts";
 import { listMembers, type Member, mapMembers } from "../pods/members.ts";
 import { readRegistryCredentials, registryAuthFor } from "../registry-credentials.ts";
+import { listWrites } from "../releases/update-rules.ts";
 import { imageLabel } from "../stack/labels.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { formatPlatform, toPlacementPlatform } from "./platforms.ts";
@@ -38,6 +39,11 @@ export function listServiceImages(spec: ServiceSpec): readonly ServiceImage[] {
 
 export function listTrackedImages(spec: ServiceSpec): readonly ServiceImage[] {
   return listServiceImages(spec).filter(({ untracked }) => untracked === undefined);
+}
+
+/** Returns the paths in the container whose data a newer image may migrate. An anonymous volume has no other name. */
+export function listDataPaths(spec: ServiceSpec): readonly string[] {
+  return [...new Set(listWrites(spec).map(({ target }) => target))];
 }
 
 /** Images with the same key share one lookup. A service must not get an answer through the credentials of another. */

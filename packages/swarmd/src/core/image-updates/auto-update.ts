@@ -41,6 +41,8 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 /** An update that could not follow its backup within this time needs another one. */
 const backupAgeMsMax: Millis = 10 * 60_000;
 
+export const automaticCause = "automatic update";
+
 export interface NewerImage extends ServiceImage {
   readonly latest: string;
 }
@@ -145,7 +147,7 @@ export function release(
     rollback: "NONE",
   } as const;
   const update = admitted("UpdateService", updateService);
-  const outcome = update(withIntent(request, {}), tx, { ...context, cause: "automatic update" });
+  const outcome = update(withIntent(request, {}), tx, { ...context, cause: automaticCause });
   if (!outcome.ok) {
     recordFailure(tx, serviceId, outcome.message);
     return;

@@ -1,7 +1,11 @@
 // Tells the receivers about newer images. A notice is not a problem: it never opens or closes, and `status` ignores it.
-import type { Service } from "@swarmkit/proto/types";
-import { listTrackedImages, type ServiceImage } from "@swarmkit/spec/images";
-import { advise } from "@swarmkit/spec/text";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { backupPolicy } from "@swarmkit/spec/backups";
+import { listDataPaths, listTrackedImages, type ServiceImage } from "@swarmkit/spec/images";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { isPolicySet } from "@swarmkit/spec/policies";
+import { describeCurrent } from "@swarmkit/spec/releases";
+import { advise, formatAction, nameSome } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import {
@@ -11,13 +15,21 @@ import {
   shorten,
 } from "../notify/announcer.ts";
 import { type Notice, notificationRecords, receiverRecords } from "../notify/records.ts";
-import { changeWatch, findWatch, listBarred, remember } from "../records/image-watch.ts";
+import {
+  changeWatch,
+  findWatch,
+  listBarred,
+  listRevisions,
+  remember,
+} from "../records/image-watch.ts";
 import { listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
-import { explainWait, listDueImages } from "./auto-update.ts";
+import { automaticCause, explainWait, listDueImages } from "./auto-update.ts";
 
 /** A registry's short outage is not news. */
 const failuresMin = 3;
+
+type Reason = Notice["reasons"][number];
 
 interface News {
   readonly serviceId: string;
@@ -59,54 +71,112 @@ export function tellNews(
 
 function listNews(view: ReadView, service: Service, now: Millis): readonly News[] {
   const { told } = findWatch(view, service.id);
-  const all = listTrackedImages(service.spec).flatMap(
-    (it) => findNews(view, service, it, now) ?? [],
-  );
+  const all = [
+    ...listUpdateNews(view, service),
+    ...listTrackedImages(service.spec).flatMap((it) => findNews(view, service, it, now) ?? []),
+  ];
   return [...new Map(all.map((it) => [it.key, it])).values()].filter(
     ({ key }) => !told.includes(key),
   );
 }
 
+/** A failure is also a problem, which has its cause. Only this notice says that no user made the change, and whether there is a backup. */
+function listUpdateNews(view: ReadView, service: Service): readonly News[] {
+  const { applied } = findWatch(view, service.id);
+  if (applied.length === 0) return [];
+  const last = listRevisions(view, service.id).at(-1);
+  const current = describeCurrent(service, last);
+  const isRolledBack = current.cause === "automatic rollback";
+  const { cause, spec } = (isRolledBack && last) || { ...current, spec: service.spec };
+  if (cause !== automaticCause || spec === undefined) return [];
+  const hasFailed = isRolledBack || current.outcome === "failed";
+  const { name } = spec.annotations;
+  const reasons = hasFailed ? [explainFailure(spec, isRolledBack)] : explainRisk(spec);
+  return listTrackedImages(spec)
+    .filter(({ digest }) => applied.includes(digest))
+    .map(({ digest, tag }) => {
+      const title = `An automatic update of service ${name} to a newer ${tag} has ${hasFailed ? "failed" : "started"}`;
+      const state = hasFailed ? "failed" : "updating";
+      return toNews(service, { state, tag, digest }, title, reasons);
+    });
+}
+
+function explainRisk(spec: ServiceSpec): readonly Reason[] {
+  const paths = listDataPaths(spec);
+  if (paths.length === 0 || isPolicySet(backupPolicy, spec)) return [];
+  return [
+    {
+      why: `the newer image may migrate the data in ${nameSome(paths)}, and no backup was made first`,
+      remedy:
+        "check the application, and give the service a backup schedule before its next update",
+    },
+  ];
+}
+
+function explainFailure(spec: ServiceSpec, isRolledBack: boolean): Reason {
+  const { name } = spec.annotations;
+  const paths = listDataPaths(spec);
+  const state = isRolledBack
+    ? "the service returns to its previous image, and the newer one is not tried again"
+    : "the update is paused until you decide";
+  const explain = advise({ kind: "explain", name });
+  if (paths.length === 0) return { why: state, ...explain };
+  const why = `${state}; the newer image may have changed the data in ${nameSome(paths)}`;
+  if (!isPolicySet(backupPolicy, spec))
+    return { why: `${why}, and no backup was made first`, ...explain };
+  const list = formatShellLine(["swarmctl", "backup", "ls", name]);
+  return {
+    why: `${why}, and a backup was made first`,
+    ...explain,
+    remedy: `${explain.remedy}; if the previous image cannot read the data, restore that backup, which '${list}' lists`,
+  };
+}
+
 function findNews(
   view: ReadView,
   service: Service,
-  own: ServiceImage,
+  { digest, image, tag }: ServiceImage,
   now: Millis,
 ): News | undefined {
   const { name } = service.spec.annotations;
-  const { applied, checks } = findWatch(view, service.id);
-  const toNews = (
-    state: NonNullable<Notice["image"]>["state"],
-    digest: string,
-    title: string,
-    reason?: { readonly why: string; readonly kind: "check-image" | "update-image" },
-  ): News => ({
-    serviceId: service.id,
-    key: `${state}@${digest}`,
+  const { checks } = findWatch(view, service.id);
+  const check = checks.find((it) => it.image === image);
+  if (check !== undefined && check.failures >= failuresMin) {
+    const title = `Service ${name} cannot be checked for a newer ${tag}`;
+    const reason = { why: check.error, ...advise({ kind: "check-image", name }) };
+    return toNews(service, { state: "unknown", tag, digest }, title, [reason]);
+  }
+  const latest = check?.latest || digest;
+  if (latest === digest || listBarred(view, service).includes(latest)) return undefined;
+  if (listDueImages(view, service, now).length > 0) return undefined;
+  const why = explainWait(view, service, latest, now) || `the tag now points to ${latest}`;
+  const title = `Service ${name} has a newer ${tag} available`;
+  // An update by hand makes no backup, which may be the very step that has failed.
+  const advice = isPolicySet(backupPolicy, service.spec)
+    ? advise(
+        { kind: "back-up", name },
+        (run) => `run ${run}, and then '${formatAction({ kind: "update-image", name })}'`,
+      )
+    : advise({ kind: "update-image", name });
+  return toNews(service, { state: "outdated", tag, digest: latest }, title, [{ why, ...advice }]);
+}
+
+function toNews(
+  { id, spec }: Service,
+  image: NonNullable<Notice["image"]>,
+  title: string,
+  reasons: readonly Reason[],
+): News {
+  return {
+    serviceId: id,
+    key: `${image.state}@${image.digest}`,
     notice: {
       kind: "image",
-      name,
+      name: spec.annotations.name,
       severity: "info",
       title: shorten(title),
-      reasons: reason ? [{ why: shorten(reason.why), ...advise({ kind: reason.kind, name }) }] : [],
-      image: { state, tag: own.tag, digest },
+      reasons: reasons.map((it) => ({ ...it, why: shorten(it.why) })),
+      image,
     },
-  });
-  const check = checks.find(({ image }) => image === own.image);
-  if (check !== undefined && check.failures >= failuresMin) {
-    const title = `Service ${name} cannot be checked for a newer ${own.tag}`;
-    return toNews("unknown", own.digest, title, { why: check.error, kind: "check-image" });
-  }
-  const latest = check?.latest || own.digest;
-  if (latest === own.digest) {
-    const title = `An automatic update of service ${name} to a newer ${own.tag} has started`;
-    return applied.includes(latest) ? toNews("updating", latest, title) : undefined;
-  }
-  if (listBarred(view, service).includes(latest) || listDueImages(view, service, now).length > 0)
-    return undefined;
-  const why = explainWait(view, service, latest, now) || `the tag now points to ${latest}`;
-  return toNews("outdated", latest, `Service ${name} has a newer ${own.tag} available`, {
-    why,
-    kind: "update-image",
-  });
+  };
 }
