@@ -3,6 +3,7 @@ import type { Any, Resource } from "@swarmkit/proto/types";
 import { maskAnnotations } from "@swarmkit/spec/access";
 import { directoryRecords } from "@swarmkit/spec/directories";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { claimRecords, copyRecords, deploymentRecords, isObjectKind } from "@swarmkit/spec/records";
 import {
   digestRevision,
@@ -109,7 +110,13 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   certificate: forViewers,
   container: forViewers,
   copyLease: forViewers,
-  unmounted: forViewers,
+  // A deployment must learn which image has written the data of a removed service.
+  unmounted: {
+    viewer: shown,
+    deployer: shownIf((scope, _, resource) =>
+      ownsStack(scope, unmountedRecords.read(resource).stack),
+    ),
+  },
   slotLease: forViewers,
   pathSurvey: forViewers,
   lostHistory: forViewers,
