@@ -9,6 +9,7 @@ export {
   readRegistryCredentials,
   registryAuthFor,
 } from "../registry-credentials.ts";
+export { findKeptImage, toRemovedImages } from "./kept-digests.ts";
 export {
   type Blob,
   blobsMax,

@@ -1,15 +1,12 @@
-// Keeps a tag's meaning within a stack from one deployment to the next, as Compose does by pulling only missing images.
+// Finds the digests that a deployment keeps, and tells the user about the tags that have moved.
 
 import { listRecords } from "@swarmkit/proto/records";
 import type { ClusterSpec, DeepPartial, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isSameTag } from "@swarmkit/spec";
 import type { Stack, StackService } from "@swarmkit/spec/compose";
 import { keepDigestRow, readSetting } from "@swarmkit/spec/defaults";
-import { isPushedImage } from "@swarmkit/spec/images";
+import { findKeptImage, isPushedImage, toRemovedImages } from "@swarmkit/spec/images";
 import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { listParts } from "@swarmkit/spec/pods";
-import { parseJson } from "@swarmkit/spec/records";
-import { imageLabel } from "@swarmkit/spec/stack";
 import { ignoring } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -35,32 +32,19 @@ export async function findKeptImages(
     .map(({ service }) => service);
   const hasNew = parts.some(({ name }) => !present.has(name));
   const removed = hasNew ? await loadRemovedImages(context, stack.name) : new Map<string, string>();
-  const running = [...present.values()].map(({ spec }) => imageOf(spec));
   return new Map(
     parts.flatMap(({ name, spec }) => {
-      const [written, own] = [imageOf(spec), present.get(name)?.spec];
-      // Adding or removing a digest is an edit.
-      if (`${written}${own?.annotations.labels[imageLabel]}`.includes("@")) return [];
-      // Another user of a tag, such as a new worker or migration, needs the version that the stack has.
-      const others = [...running, ...removed.values()].filter((it) => it.includes("@"));
-      const candidates = [imageOf(own), removed.get(name) ?? "", ...others];
-      const image = candidates.find((it) => isSameTag(it, written));
+      const image = findKeptImage(name, imageOf(spec), { present, removed });
       return image === undefined ? [] : [[name, image] as const];
     }),
   );
 }
 
-/** Data outlives `stack rm`, and its records name the version that has written it. */
 async function loadRemovedImages({ client }: CommandContext, stack: string): Promise<KeptImages> {
   const records = await listRecords(client, unmountedRecords, { fields: { stack } }).catch(
     ignoring("UNIMPLEMENTED"),
   );
-  return new Map(
-    records?.flatMap(({ record: { removed, service } }) => {
-      const saved = parseJson(removed ?? "") as DeepPartial<Service> | undefined;
-      return saved?.spec ? [[service, imageOf(saved.spec)] as const] : [];
-    }),
-  );
+  return toRemovedImages(records ?? []);
 }
 
 /** Looks the tag up only to tell the user what the service is missing, because "up to date" would mislead. */

@@ -19,6 +19,7 @@ import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 import { resolveFileVersions } from "./file-versions.ts";
 import { findObject } from "./find-object.ts";
+import { keepDigest } from "./kept-digests.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
 /** Clients resolve the image digest themselves from this API version on. */
@@ -61,7 +62,8 @@ export async function completeService(
   const container = { ...task.container, secrets, configs, image, pullOptions };
   // Docker's clients know only the main container, so the other members of a pod keep their credentials.
   const whole = keepCredentials({ ...task, container, networks }, source, () => true);
-  return { spec: { ...spec, task: whole }, warnings: [...warnings, ...outdated] };
+  const kept = await keepDigest(facts.swarm, spec, { ...spec, task: whole }, facts.stored?.spec);
+  return { spec: kept.spec, warnings: [...warnings, ...outdated, ...kept.warnings] };
 }
 
 /** The Docker CLI sends several references to one object in random order, and a new order would replace the tasks. */

@@ -1,12 +1,10 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isSameTag, modeOf } from "@swarmkit/spec";
+import { modeOf } from "@swarmkit/spec";
 import { isIpAddress } from "@swarmkit/spec/addresses";
 import { formatFinding, readFindings } from "@swarmkit/spec/admission";
-import { keepDigestRow, readSetting } from "@swarmkit/spec/defaults";
 import { toDockerService } from "@swarmkit/spec/docker";
 import { isPod } from "@swarmkit/spec/pods";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
-import { imageLabel } from "@swarmkit/spec/stack";
 import { matches, readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toServiceFilters } from "../../../core/docker-api/list-filters.ts";
 import { isDockerCli, keepOmittedPolicies } from "../../../core/docker-api/omitted-policies.ts";
@@ -128,7 +126,6 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const all = warnings.concat(
     readFindings(response).map(formatFinding),
     rollback === "NONE" ? [...kept.warnings, ...(await warnOfHeldCount(swarm, found, spec))] : [],
-    findStackCommand(call) ? await warnOfMovedTag(swarm, found.spec, spec) : [],
     findStackCommand(call)?.unprinted.splice(0) ?? [],
   );
   return answerJson({ entries: { Warnings: all.length === 0 ? null : all } });
@@ -157,21 +154,6 @@ async function warnOfHeldCount(
   return current === wanted
     ? []
     : [`The service keeps ${current} replicas while its update is held; ${remedy}`];
-}
-
-/** The Docker CLI resolves tags itself, and its request does not tell `--resolve-image always` from its default. */
-async function warnOfMovedTag(
-  swarm: SwarmClient,
-  before: ServiceSpec,
-  after: ServiceSpec,
-): Promise<readonly string[]> {
-  const [old = "", image = ""] = [before, after].map(({ task }) => task.container?.image);
-  const isWritten = after.annotations.labels[imageLabel]?.includes("@");
-  if (isWritten || !isSameTag(old, image) || old.split("@")[1] === image.split("@")[1]) return [];
-  const { clusters } = await swarm.call("ListClusters", {});
-  if (!readSetting(keepDigestRow, after, clusters[0]?.spec)) return [];
-  const remedy = "to keep images until you edit them, deploy with --resolve-image changed";
-  return [`Service ${after.annotations.name} changes from ${old} to ${image}; ${remedy}`];
 }
 
 function readRollback({ query }: ApiCall): "NONE" | "PREVIOUS" {

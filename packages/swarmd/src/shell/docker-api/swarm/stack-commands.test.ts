@@ -2,7 +2,6 @@ import { once } from "node:events";
 import { Agent, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { newBackupStatus, newRestore, restoreRecords, statusRecords } from "@swarmkit/spec/backups";
-import { defaultsPolicy, withPolicy } from "@swarmkit/spec/policies";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, onTestFinished, test } from "vitest";
 import { putRecord } from "../../../core/records/records.ts";
@@ -115,20 +114,4 @@ test.each([
     expect(await send("POST", "/services/create", invalid)).toContain(reason ?? "been recreated");
     expect(find("shop_web") === undefined).toBe(reason !== undefined);
   }
-});
-
-test.each(["safe", "docker"])("only safe defaults warn of a moved tag (%s)", async (defaults) => {
-  const { send } = await prune("admin", true, (tx) => {
-    const [cluster] = tx.find("cluster", { by: "all" });
-    tx.update("cluster", { ...cluster, spec: withPolicy(cluster.spec, defaultsPolicy, defaults) });
-  });
-  const deploy = async (Image: string) => {
-    const { Spec, Version } = JSON.parse(await send("GET", "/services/worker"));
-    Spec.TaskTemplate.ContainerSpec.Image = Image;
-    return await send("POST", `/services/worker/update?version=${Version.Index}`, Spec);
-  };
-  const pin = (digit: string) => `worker:2@sha256:${digit.repeat(64)}`;
-  const answers = [await deploy(pin("1")), await deploy(pin("1")), await deploy(pin("2"))];
-  const warnings = answers.map((it) => it.includes("--resolve-image changed"));
-  expect(warnings).toEqual([false, false, defaults === "safe"]);
 });
