@@ -1,5 +1,5 @@
-// A Compose project whose tags move, in Debian's registry and on its host, before and after its adoption, and images that
-// start slowly.
+// A Compose project whose tags move, in Debian's registry and on its host, before and after its adoption; the release of newer
+// images; and images that start slowly. The tests mostly wait, so they share the host at the same time.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -27,6 +27,8 @@ const common = {
 
 let hosts: ContainerHosts;
 let shell: DockerShell;
+/** Uses the swarm's Docker API instead of the engine's. */
+let swarmShell: DockerShell;
 let registry: DockerRegistry;
 
 const pathOfFile = () => join(hosts.local.directory, "compose.yaml");
@@ -39,21 +41,25 @@ const listVersions = () =>
   );
 
 async function publish(name: string, version: number) {
-  await build("next", `ENV V=${name}${version}`);
-  await registry.push(hosts.engine("one").socketPath, "next", `${name}:latest`);
-  await shell.sh("docker rmi next");
+  const next = `next-${name}`;
+  await build(next, `ENV V=${name}${version}`);
+  const image = await registry.push(hosts.engine("one").socketPath, next, `${name}:latest`);
+  await shell.sh(`docker rmi ${next}`);
+  return image;
 }
 
 beforeAll(async () => {
   if (!isPossible) return;
-  hosts = await ContainerHosts.start("ki", ["one"]);
-  const { pid, socketPath } = hosts.engine("one");
+  const flags = ["--listen-docker-api", "unix:///run/docker/swarm.sock"];
+  hosts = await ContainerHosts.start("ki", ["one"], { flags });
+  const { path, pid, socketPath } = hosts.engine("one");
   const launcher = ["nsenter", "--target", String(pid), "--net", "--"];
   registry = await startDockerRegistry({
     host: { address: "127.0.0.1", launcher },
     isPublic: true,
   });
   shell = await openDockerShell(socketPath, hosts.local.directory);
+  swarmShell = await openDockerShell(join(path, "run", "swarm.sock"), hosts.local.directory);
   await shell.sh("docker create --name base swarmkit-test:latest true");
   await hosts.local.mustCtl("cluster", "update", "--defaults", "safe");
   return async () => {
@@ -62,7 +68,7 @@ beforeAll(async () => {
   };
 }, 300_000);
 
-describe.runIf(isPossible)(title, () => {
+describe.runIf(isPossible).concurrent(title, () => {
   test("stay through an adoption, a deployment and a removal, until a request", async () => {
     const services = {
       db: { ...common, image: `${registry.address}/db`, volumes: ["data:/data"] },
@@ -97,6 +103,12 @@ describe.runIf(isPossible)(title, () => {
     expect(await listVersions()).toBe("db9 cache9 local8");
   }, 240_000);
 
+  test(
+    "are reported when their tag moves, applied, and rolled back if they crash",
+    testRelease,
+    240_000,
+  );
+
   test("get a start period for their health check, unless one is stated", async () => {
     const check = (flags: string) => `HEALTHCHECK --interval=200ms --retries=1 ${flags}CMD ls /up`;
     await build("checked", check(""));
@@ -120,3 +132,53 @@ describe.runIf(isPossible)(title, () => {
     expect(results).toEqual([true, true, false, false, false]);
   }, 120_000);
 });
+
+async function testRelease() {
+  const run = (line: string) => hosts.local.mustCtl(...line.split(" "));
+  const until = (name: string, image: string, state?: string) =>
+    hosts.local.api.until(`${name} to have ${image} in state ${state}`, ({ services }) =>
+      services.find(
+        ({ spec, updateStatus }) =>
+          spec.annotations.name === name &&
+          spec.task.container.image === image &&
+          updateStatus?.state === state,
+      ),
+    );
+  const image = `${registry.address}/site`;
+  const { restart: _, ...own } = { ...common, image };
+  const services = {
+    web: { ...own, command: ["sh", "-c", "test $$V != site3 && exec sleep 999"] },
+    worker: own,
+    idle: { image, deploy: { replicas: 0 } },
+  };
+  writeFileSync(join(hosts.local.directory, "site.yaml"), JSON.stringify({ services }));
+  const deploy = () => swarmShell.sh("docker stack deploy --detach -c site.yaml site 2>&1");
+  const first = await publish("site", 1);
+  await deploy();
+  const second = await publish("site", 2);
+  expect(await deploy()).toContain("swarmctl image update site_web");
+  await until("site_web", first);
+  // Some versions of the Docker CLI send this tag without a digest.
+  await swarmShell.sh(`docker service update --detach --image ${image} site_idle`);
+  const format = "--format {{.Spec.TaskTemplate.ContainerSpec.Image}}";
+  expect([second, `${image}:latest`, image]).toContain(
+    await swarmShell.sh(`docker service inspect ${format} site_idle`),
+  );
+
+  expect(await run("image outdated site_web")).toMatch(/site_web .* outdated/);
+  await run("image update site_web");
+  await until("site_web", second, "COMPLETED");
+
+  const third = await publish("site", 3);
+  await run("cluster update --check-images 1h");
+  await run("service update --detach site_web --auto-update");
+  await until("site_web", second, "ROLLBACK_COMPLETED");
+  // The worker can run that image, and its update shows that the leader has gone on releasing.
+  await run("service update --detach site_worker --auto-update");
+  await until("site_worker", third, "COMPLETED");
+  expect(await run("image outdated site_web")).toContain("has already failed");
+  expect((await run("service history site_web")).match(/automatic update/g)).toHaveLength(1);
+  expect(await shell.sh("docker exec $(docker ps -qf name=site_web) sh -c 'echo $V'")).toBe(
+    "site2",
+  );
+}
