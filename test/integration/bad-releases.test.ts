@@ -97,6 +97,8 @@ async function releaseQuickKinds(): Promise<void> {
     await deploy("quick", { one: changes, three: changes }, 8);
     await lab.hosts.until(kind, async () => ctl("stack services quick"), /1\/1.*3\/3/s);
   }
+  const typo = { deploy: { labels: { "swarmkit.ts.routes": "one.quick.example.com:81" } } };
+  expect(await deploy("quick", { one: typo }, 1)).toContain("but not on port 81");
   expect(await listTasks()).toEqual(before);
 }
 

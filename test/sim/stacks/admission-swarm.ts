@@ -1,5 +1,9 @@
-// A swarm that records the requests that the admission rules judge.
-import { withIntent } from "../../../packages/spec/src/admission/index.ts";
+// A swarm that records the requests that the admission rules judge. No task listens on port 81.
+import {
+  listMovedRoutes,
+  toAdmittedChange,
+  withIntent,
+} from "../../../packages/spec/src/admission/index.ts";
 import { admitted } from "../../../packages/swarmd/src/core/control/admission.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { Swarm } from "./user-swarm.ts";
@@ -31,6 +35,8 @@ export class AdmissionSwarm extends Swarm {
         name,
         (request) => {
           this.requests.push([name, request]);
+          const changes = request.changes ?? [toAdmittedChange(name, request)];
+          this.closedRoutes = listMovedRoutes(this.view, changes).filter(({ port }) => port === 81);
           if (!this.isOlder) return handlers[name](request);
           return {
             ...handlers[name](withIntent(request, { isReviewed: true })),

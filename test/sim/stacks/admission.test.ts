@@ -165,6 +165,11 @@ const cases = {
     ],
   },
   "lost-peer": { steps: ["old", "new"].map((name) => onNetwork(name)) },
+  "closed-route": {
+    // Neither an older leader nor the Docker API's test world can ask a task.
+    asksTask: true,
+    steps: [create("--safe-updates --route a.test:80"), "service update -d db --route a.test:81"],
+  },
   "opened-route": {
     steps: [
       pair(1, policy("routes", `a.test:80,${admin}`), {}),
@@ -356,7 +361,8 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
   // These swarms have Docker's defaults, under which a risk is a warning.
   const refuses = admissionRules[code].refuses?.replace("risks", "") || undefined;
   const isRefused = refuses !== undefined && !readIntent(request).acceptedCodes.includes(code);
-  for (const { exitCode, stderr, writes } of [current, await runCommand(example, true)]) {
+  const results = example.asksTask ? [current] : [current, await runCommand(example, true)];
+  for (const { exitCode, stderr, writes } of results) {
     expect(stderr.replace("\n  Fix: ", "; ")).toContain(reason);
     if (isRefused) expect([exitCode, writes]).toEqual([1, []]);
     else
@@ -370,7 +376,7 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
   expect(events.some(({ kind, message }) => kind === "warning" && message.includes(reason))).toBe(
     !refusesAll,
   );
-  if (/^(?:Create|Update)/.test(name))
+  if (/^(?:Create|Update)/.test(name) && !example.asksTask)
     expect(await sendToDockerApi(await prepare(example), name, request)).toContain(reason);
   if (example.ui === undefined) return;
   const { nodeId, serviceId } = request;

@@ -10,7 +10,11 @@ import type {
   WatchMessage,
 } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
-import type { HeldPort, PathAnswer } from "../../../packages/spec/src/admission/index.ts";
+import type {
+  HeldPort,
+  MovedRoute,
+  PathAnswer,
+} from "../../../packages/spec/src/admission/index.ts";
 import { reviewChanges } from "../../../packages/spec/src/admission/index.ts";
 import { ownerIdOf } from "../../../packages/spec/src/releases/index.ts";
 import type {
@@ -110,6 +114,7 @@ export class DeployWorld {
   missing: string[] = [];
   /** The nodes that have not answered the leader before its last review. */
   protected silentNodeIds: readonly string[] = [];
+  protected closedRoutes: readonly MovedRoute[] = [];
   protected heldPorts: readonly HeldPort[] = [];
   protected pathAnswers: readonly PathAnswer[] = [];
   /** Called each time the clock advances. */
@@ -168,8 +173,8 @@ export class DeployWorld {
   }
 
   get #facts() {
-    const { heldPorts, missing: missingImages, pathAnswers, silentNodeIds } = this;
-    return { heldPorts, missingImages, pathAnswers, silentNodeIds };
+    const { closedRoutes, heldPorts, missing: missingImages, pathAnswers, silentNodeIds } = this;
+    return { closedRoutes, heldPorts, missingImages, pathAnswers, silentNodeIds };
   }
 
   advance(spanMs: number): void {

@@ -55,6 +55,7 @@ export async function callAs(
     store,
     inspectPaths: async () => [],
     inspectPorts: async () => [],
+    probeRoutes: async () => [],
     requestReports: async () => [],
     awaitProtection: async () => undefined,
     roots: { prepare: async () => undefined },

@@ -21,6 +21,7 @@ export {
   type FindObstacles,
   findProposedHome,
   type HeldPort,
+  type MovedRoute,
   type Obstacle,
   type PathAnswer,
   type Proposal,
@@ -29,6 +30,7 @@ export {
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";
 export { type ReviewFinding, reviewChanges, reviewInSteps } from "./review.ts";
 export { adviseAcceptance, adviseConsent, nameRisk } from "./risks.ts";
+export { listMovedRoutes } from "./route-ports.ts";
 export { findDownProxies } from "./route-rules.ts";
 export { admissionRules } from "./rule-table.ts";
 export { checkLeaderNeeds, checkServiceSettings } from "./setting-rules.ts";

@@ -17,6 +17,7 @@ import type {
   SecretSpec,
   Service,
   ServiceSpec,
+  Task,
   UpdateLoginRuleRequest,
   UpdateUserRequest,
   UserGrant,
@@ -62,6 +63,8 @@ export interface AdmissionFacts {
   readonly pathAnswers?: readonly PathAnswer[] | undefined;
   /** The new host ports that containers and programs outside the swarm hold. */
   readonly heldPorts?: readonly HeldPort[] | undefined;
+  /** The routes whose new ports the running tasks refuse. */
+  readonly closedRoutes?: readonly MovedRoute[] | undefined;
   /** A deployer's stacks. Its findings must not name the services of any other. */
   readonly stacks?: readonly string[] | undefined;
   /** The leader's time. */
@@ -90,6 +93,14 @@ export interface Obstacle {
   readonly rivals?: readonly ServiceSpec["annotations"][];
   /** The holders of the port outside the swarm. */
   readonly holders?: readonly string[];
+}
+
+/** A route that gets another port, and a task that would serve it. */
+export interface MovedRoute {
+  readonly key: string;
+  readonly port: number;
+  readonly oldPort: number;
+  readonly task: Task;
 }
 
 export interface HeldPort {

@@ -34,6 +34,7 @@ import {
   findRemovalBeforeHook,
   findUnreleasedRevision,
 } from "./release-rules.ts";
+import { findClosedRoutes } from "./route-ports.ts";
 import {
   findForeignRoutes,
   findOpenedRoutes,
@@ -175,6 +176,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "unless-accepted",
     isLenient: true,
     stack: findOpenedRoutes,
+  },
+  "closed-route": {
+    summary: "With safe updates, a route gets a port on which its running tasks do not listen",
+    refuses: "unless-reviewed",
+    service: findClosedRoutes,
   },
   "failed-handover": {
     summary: "A container that joins or leaves a pod would not find its data, or would run twice",

@@ -59,7 +59,13 @@ export function admit<Response extends Message>(
   context: Partial<
     Pick<
       RequestContext,
-      "heldPorts" | "missingImages" | "now" | "pathAnswers" | "principal" | "silentNodeIds"
+      | "closedRoutes"
+      | "heldPorts"
+      | "missingImages"
+      | "now"
+      | "pathAnswers"
+      | "principal"
+      | "silentNodeIds"
     >
   > & { readonly isReplacement?: boolean },
   handle: () => Outcome<Response>,
@@ -69,6 +75,7 @@ export function admit<Response extends Message>(
   const facts = {
     ...factsOf(request, context.principal),
     mayBeOvertaken: !context.isReplacement,
+    closedRoutes: context.closedRoutes,
     heldPorts: context.heldPorts,
     missingImages: context.missingImages,
     nowMs: context.now,

@@ -7,7 +7,7 @@ import type {
   UpdateClusterRequest,
   Version,
 } from "@swarmkit/proto/types";
-import type { HeldPort, PathAnswer } from "@swarmkit/spec/admission";
+import type { HeldPort, MovedRoute, PathAnswer } from "@swarmkit/spec/admission";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome, Refusal } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -45,6 +45,8 @@ export interface ControlContext {
   readonly pathAnswers?: readonly PathAnswer[] | undefined;
   /** The new host ports that containers outside the swarm hold. */
   readonly heldPorts?: readonly HeldPort[] | undefined;
+  /** The routes whose new ports the running tasks refuse. */
+  readonly closedRoutes?: readonly MovedRoute[] | undefined;
   /** What was prepared for each change of a transaction. */
   readonly steps?: readonly Prepared[] | undefined;
   /**
@@ -87,6 +89,7 @@ export type Prepared = Pick<
   | "driverRefusal"
   | "signatures"
   | "missingImages"
+  | "closedRoutes"
   | "heldPorts"
   | "pathAnswers"
   | "silentNodeIds"

@@ -38,6 +38,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     blobs,
     inspectPaths,
     inspectPorts,
+    probeRoutes: leaderServices.probeRoutes,
     requestReports,
     awaitProtection,
     context,

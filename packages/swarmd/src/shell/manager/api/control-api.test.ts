@@ -41,6 +41,7 @@ beforeEach(() => {
     },
     awaitProtection: async () => undefined,
     inspectPorts: async () => [],
+    probeRoutes: async () => [],
     inspectPaths: async (paths) => {
       asked.push(...paths.map(({ path }) => path));
       return [];

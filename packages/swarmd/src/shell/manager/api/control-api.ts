@@ -14,9 +14,11 @@ import {
   type AdmissionFacts,
   type AdmittedChange,
   type HeldPort,
+  listMovedRoutes,
   listNewPaths,
   listNewPorts,
   listUnusedData,
+  type MovedRoute,
   type NewPath,
   type NewPort,
   type PathAnswer,
@@ -66,6 +68,7 @@ export interface ControlApiOptions {
   requestReports(unused: readonly UnusedData[]): Promise<readonly string[]>;
   awaitProtection(nodes: readonly KeepingNode[]): Promise<Refusal | undefined>;
   inspectPaths(paths: readonly NewPath[]): Promise<readonly PathAnswer[]>;
+  probeRoutes(routes: readonly MovedRoute[]): Promise<readonly MovedRoute[]>;
   inspectPorts(ports: readonly NewPort[]): Promise<readonly HeldPort[]>;
   /** Returns the current context. Called for each request. */
   context(): ControlContext;
@@ -208,7 +211,16 @@ export class ControlApi {
     const pathAnswers = paths.length === 0 ? [] : await inspectPaths(paths);
     const ports = skipsPaths ? [] : listNewPorts(store.view(), changes, given);
     const heldPorts = ports.length === 0 ? [] : await inspectPorts(ports);
-    const known = { ...given, nowMs: context().now, heldPorts, pathAnswers, silentNodeIds };
+    const routes = skipsPaths ? [] : listMovedRoutes(store.view(), changes, given);
+    const closedRoutes = routes.length === 0 ? [] : await this.#options.probeRoutes(routes);
+    const known = {
+      ...given,
+      nowMs: context().now,
+      closedRoutes,
+      heldPorts,
+      pathAnswers,
+      silentNodeIds,
+    };
     if (!restoresPushedImage(store.view(), changes, known.intent)) return known;
     return { ...known, missingImages: (await blobs.findMissingImages()).digests };
   }
@@ -235,29 +247,24 @@ export class ControlApi {
           createService ?? stageService ?? updateService ?? restoreService ?? {},
         );
         const prepared = signatures && (await this.#prepare(signatures));
-        const { heldPorts, missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
-          [need.change],
-          { intent, stacks },
-          own?.isReviewed,
-        );
-        return { ...prepared, heldPorts, missingImages, pathAnswers, silentNodeIds };
+        const facts = await this.factsFor([need.change], { intent, stacks }, own?.isReviewed);
+        return { ...prepared, ...pickAnswers(facts) };
       }
       case "steps": {
         const changes = need.request.changes.slice(0, transactionChangesMax);
         const steps: Prepared[] = [];
         for (const step of changes.map(findNeed)) steps.push(step ? await this.#prepare(step) : {});
         const intent = readIntent(need.request);
-        const { heldPorts, missingImages, pathAnswers, silentNodeIds } = await this.factsFor(
-          changes,
-          {
-            intent,
-            stacks,
-          },
-        );
-        return { steps, heldPorts, missingImages, pathAnswers, silentNodeIds };
+        return { steps, ...pickAnswers(await this.factsFor(changes, { intent, stacks })) };
       }
       case "driver":
         return { driverRefusal: await secrets.check(need.driver) };
     }
   }
+}
+
+/** Returns what the nodes and the other managers have said. */
+function pickAnswers(facts: AdmissionFacts): Prepared {
+  const { closedRoutes, heldPorts, missingImages, pathAnswers, silentNodeIds } = facts;
+  return { closedRoutes, heldPorts, missingImages, pathAnswers, silentNodeIds };
 }

@@ -2,7 +2,14 @@
 // performs I/O. Logic that needs only the store and a timer is a component (core/leader/components.ts).
 
 import { randomBytes } from "node:crypto";
-import type { HeldPort, NewPath, NewPort, PathAnswer, UnusedData } from "@swarmkit/spec/admission";
+import type {
+  HeldPort,
+  MovedRoute,
+  NewPath,
+  NewPort,
+  PathAnswer,
+  UnusedData,
+} from "@swarmkit/spec/admission";
 import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
 import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
 import { RepositoryPlanner } from "../../../core/backups/repository-planner.ts";
@@ -36,6 +43,7 @@ import { ImageCheckApi } from "../api/image-check-api.ts";
 import { LeaseApi } from "../api/lease-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { LogSearchApi } from "../api/log-search-api.ts";
+import { probeRoutes } from "../api/probe-routes.ts";
 import { ProblemApi } from "../api/problem-api.ts";
 import { SnapshotApi } from "../api/snapshot-api.ts";
 import { UsageApi } from "../api/usage-api.ts";
@@ -100,6 +108,7 @@ export class LeaderServices implements LeaderService {
   readonly problems: ProblemApi;
   readonly nodeGroups: NodeGroupApi;
   readonly inspectPaths: (paths: readonly NewPath[]) => Promise<readonly PathAnswer[]>;
+  readonly probeRoutes: (routes: readonly MovedRoute[]) => Promise<readonly MovedRoute[]>;
   readonly inspectPorts: (ports: readonly NewPort[]) => Promise<readonly HeldPort[]>;
   readonly requestReports: (unused: readonly UnusedData[]) => Promise<readonly string[]>;
   readonly awaitProtection: (nodes: readonly KeepingNode[]) => ReturnType<typeof awaitProtection>;
@@ -146,6 +155,7 @@ export class LeaderServices implements LeaderService {
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
     this.inspectPaths = (paths) => inspectPaths({ clock, callNode: callOverExchange }, paths);
     this.inspectPorts = (ports) => inspectPorts({ clock, callNode: callOverExchange }, ports);
+    this.probeRoutes = (routes) => probeRoutes({ clock, callNode: callOverExchange }, routes);
     this.requestReports = (unused) => requestReports({ clock, callNode: callOverExchange }, unused);
     this.awaitProtection = (nodes) => awaitProtection({ clock, callNode: callOverExchange }, nodes);
     const surveys = createSurveyRunner({ store, clock, callNode: callOverExchange });
