@@ -283,6 +283,19 @@ it("a broken path is one problem, of the pair or of the node that is cut off", (
   expect(swarm.problems()).toEqual(["Node b is cut off from the overlay networks"]);
 });
 
+it("a service is unreachable if all of its tasks are cut off from its network", () => {
+  const swarm = new Swarm();
+  const networks = [{ target: swarm.createNetwork() }];
+  swarm.create("db", { task: { ...onA, networks } });
+  swarm.create("web", { replicas: 3, task: { networks } });
+  swarm.create("batch", { task: onA });
+  swarm.setFaults("a", "data-path");
+  expect(swarm.problems().sort()).toEqual([
+    "Node a is cut off from the overlay networks",
+    "db is unreachable from other nodes",
+  ]);
+});
+
 it("a manager that is ready but unreachable is a problem", () => {
   const member = {
     nodeId: "manager",

@@ -143,7 +143,10 @@ test.each([
     const counts = [];
     world.onSecond = () =>
       counts.push(world.listServing("shop_api").filter((it) => it.isSound).length);
-    expect((await world.run(deploy(`api: {image: 'app:exit-3'}, ${proxy}`))).exitCode).toBe(8);
+    const { exitCode, stderr } = await world.run(deploy(`api: {image: 'app:exit-3'}, ${proxy}`));
+    expect(exitCode).toBe(8);
+    for (const report of [stderr, world.listProblems()[0].title])
+      expect(report).toMatch(count > 0 ? /still serving/ : /serving.* again/);
     expect(Math.min(...counts)).toBe(count);
   },
 );
@@ -151,7 +154,10 @@ test.each([
 test.each([
   ["stack deploy", "[db]"],
   ["stack deploy --detach", "{db: {condition: service_healthy}}"],
-  ["stack rollback shop", "{db: {condition: service_healthy}}"],
+  [
+    "stack rollback shop --accept-risk downgrade:shop_db:/data",
+    "{db: {condition: service_healthy}}",
+  ],
 ])("'%s' replaces no client while its database is down: %s", async (line, needs) => {
   const { world, listTasks } = await startSafe(1);
   const toCommand = (version) =>

@@ -19,7 +19,7 @@ import {
   isRestored,
 } from "./explain-update.ts";
 import type { Detection, Verdicts } from "./problem.ts";
-import { isDown } from "./service-health.ts";
+import { hasSurvivor, isDown } from "./service-health.ts";
 import {
   type Assessment,
   assessService,
@@ -60,7 +60,7 @@ export function detectService(
   const { counts, health, sums, worst } = assessment;
   const cause = worst
     ? explainSlot(service, worst, counts, facts)
-    : explainService(service, assessment, facts);
+    : explainService(service, assessment, facts, slots);
   const release = explainRelease(service, facts);
   const isOfRelease =
     release?.code === "update-failed" && isExplainedBy(release, service, assessment);
@@ -168,7 +168,7 @@ function reportRest(incident: Incident): readonly Detection<Code>[] {
 }
 
 function withEffect(
-  { counts, service, sums }: Incident,
+  { counts, service, slots, sums }: Incident,
   clause: string,
   isRelease: boolean,
 ): string {
@@ -182,9 +182,9 @@ function withEffect(
     return `${serving} of ${counts.desired} replicas of ${name} ${serving === 1 ? "is" : "are"} serving: ${clause}`;
   const previous =
     service.updateStatus?.state === "PAUSED" ? servingOutdated : serving - servingOutdated;
-  return isRelease && previous === serving
-    ? `The previous version of ${name} is still serving: ${clause}`
-    : `${name} is serving, but ${clause}`;
+  if (!isRelease || previous !== serving) return `${name} is serving, but ${clause}`;
+  const tasks = slots.flatMap(({ siblings }) => siblings);
+  return `The previous version of ${name} is ${hasSurvivor(service, tasks) ? "still serving" : "serving again"}: ${clause}`;
 }
 
 /** The title is a clause, which follows the effect. */

@@ -83,6 +83,8 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
       "No task of a service is serving. Look for it in `codes`, because `code` names the cause if there is one.",
     "task-failing": "A task has failed, keeps crashing, or cannot be placed or started.",
     "service-not-running": "A service has no tasks, or a global service has no eligible node.",
+    "service-unreachable":
+      "All tasks of a service are on nodes that are cut off from the overlay networks.",
     "port-conflict": "A published port is not served on every node.",
     "autoscale-blocked": "An autoscaled service is at its limit or lacks metrics.",
     "update-failed": "A failure has paused or rolled back the latest update.",

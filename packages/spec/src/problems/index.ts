@@ -62,6 +62,7 @@ export {
 export {
   findHealth,
   type Health,
+  hasSurvivor,
   healthOrder,
   type ServiceCounts,
   toCounts,

@@ -1,6 +1,8 @@
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isUpdatePaused, isUpdateUnderWay } from "../index.ts";
+import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isAvailable } from "../health.ts";
+import { isJob, isUpdatePaused, isUpdateUnderWay, isWanted } from "../index.ts";
 import { isCronJob } from "../releases/index.ts";
+import { toMs } from "../text/time.ts";
 import { isPausedByFailure } from "./explain-update.ts";
 import type { SlotCounts } from "./slot-state.ts";
 
@@ -58,6 +60,14 @@ export function isDown(
     !isCronJob(spec) &&
     serving === 0 &&
     (desired > completed || (failing > 0 && spec.replicated?.replicas !== 0))
+  );
+}
+
+/** Whether a task has served since before the latest update or rollback began. Otherwise the service may have been down. */
+export function hasSurvivor({ updateStatus }: Service, tasks: readonly Task[]): boolean {
+  const sinceMs = toMs(updateStatus?.startedAt) || Infinity;
+  return tasks.some(
+    (task) => isWanted(task) && isAvailable(task.status) && toMs(task.meta.createdAt) < sinceMs,
   );
 }
 

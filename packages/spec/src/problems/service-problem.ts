@@ -16,6 +16,7 @@ import { newestFirst, toMs } from "../text/time.ts";
 import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
 import { hasEngineError } from "./explain-engine.ts";
 import { findFailures } from "./explain-failure.ts";
+import { explainIsolation } from "./explain-isolation.ts";
 import { explainNowhere } from "./explain-nowhere.ts";
 import { explainState } from "./explain-task.ts";
 import type { Detection, Verdicts } from "./problem.ts";
@@ -38,7 +39,11 @@ const engineReportMsMax = 60_000;
 const taskCreationMsMax = 60_000;
 
 export type TaskCode =
-  "task-failing" | "service-not-running" | "port-conflict" | "autoscale-blocked";
+  | "task-failing"
+  | "service-not-running"
+  | "service-unreachable"
+  | "port-conflict"
+  | "autoscale-blocked";
 export type Cause<Code extends string = TaskCode> = Omit<Detection<Code>, "kind" | "name">;
 
 export interface Assessment {
@@ -178,6 +183,7 @@ export function explainService(
   service: Service,
   condition: Assessment,
   facts: SwarmFacts,
+  slots: readonly SlotState[],
 ): Cause | undefined {
   const { id, meta, spec } = service;
   const { name } = spec.annotations;
@@ -185,6 +191,7 @@ export function explainService(
   const isIdle = isGlobal(spec) && !isJob(spec) && condition.counts.desired === 0;
   const nowhere = isIdle ? explainNowhere(spec, facts.nodes) : undefined;
   const isOutage = nowhere !== undefined && isGateway(spec.annotations);
+  const isolation = explainIsolation(service, slots, facts);
   const causes: readonly (readonly [TaskCode, string, readonly Reason[]])[] = [
     [
       "service-not-running",
@@ -193,6 +200,7 @@ export function explainService(
         : `Service ${name} is not running on any node`,
       nowhere ? [nowhere] : vacancy,
     ],
+    ["service-unreachable", `${name} is unreachable from other nodes`, isolation],
     [
       "port-conflict",
       `A port of ${name} is not served on every node`,
@@ -205,7 +213,7 @@ export function explainService(
     ],
   ];
   const [code, title = ""] = causes.find(([, , found]) => found.length > 0) ?? [];
-  const severity = isOutage || vacancy.length > 0 ? "error" : "warning";
+  const severity = isOutage || vacancy.length + isolation.length > 0 ? "error" : "warning";
   const reasons = causes.flatMap(([, , found]) => found);
   return code && { code, severity, title, reasons, changedAt: toMs(meta.updatedAt) };
 }

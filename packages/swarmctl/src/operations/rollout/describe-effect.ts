@@ -3,7 +3,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { isAvailable } from "@swarmkit/spec/health";
-import { findFailures, placeOf } from "@swarmkit/spec/problems";
+import { findFailures, hasSurvivor, placeOf } from "@swarmkit/spec/problems";
 import { toMs } from "../../format/time.ts";
 import type { Cause, Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
@@ -30,5 +30,6 @@ export function describeEffect(
   if (count === 0) return "is down";
   const wanted = service.spec.replicated?.replicas ?? 0;
   const part = count < wanted ? ` with ${count} of ${wanted} replicas` : "";
-  return `is still serving${serving.every(isPrevious) ? " its previous version" : ""}${part}`;
+  const what = `serving${serving.every(isPrevious) ? " its previous version" : ""}`;
+  return hasSurvivor(service, serving) ? `is still ${what}${part}` : `is ${what} again${part}`;
 }
