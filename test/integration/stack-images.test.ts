@@ -145,7 +145,8 @@ async function testRelease() {
       ),
     );
   const image = `${registry.address}/site`;
-  const { restart: _, ...own } = { ...common, image };
+  const quick = { update_config: { monitor: "1s" }, rollback_config: { monitor: "1s" } };
+  const own = { image, command: "sleep 999", stop_grace_period: "100ms", deploy: quick };
   const services = {
     web: { ...own, command: ["sh", "-c", "test $$V != site3 && exec sleep 999"] },
     worker: own,
