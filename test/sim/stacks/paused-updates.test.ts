@@ -188,3 +188,26 @@ test("services that depend on each other are updated together", async () => {
   await world.runTogether(["one", "two"].map((it) => ({ line: `service update --force ${it}` })));
   expect(readState()).toBe("COMPLETED");
 });
+
+test.each([
+  ["an image that cannot be pulled", "--volume data:/data", "--image app:missing-1"],
+  [
+    "a lack of nodes",
+    "--publish 80:80 --update-failure-action pause",
+    "--constraint-add node.labels.ssd==yes",
+  ],
+])("an update that %s has paused stays paused when the fault passes", async (_, flags, change) => {
+  const { world, run, listTasks, readState } = await startSafe(1);
+  await run(`service create --name web ${flags} ${good}`);
+  const listWanted = () =>
+    listTasks()
+      .filter(isWanted)
+      .map(({ id }) => id);
+  const before = listWanted();
+  await run(`service update -d web ${change}`);
+  world.advance(11 * 60_000);
+  for (const agent of world.swarm.agents.values()) agent.enter = () => undefined;
+  await run("node update node-3 --label-add ssd=yes");
+  world.advance(60_000);
+  expect([readState(), listWanted()]).toEqual(["PAUSED", before]);
+});

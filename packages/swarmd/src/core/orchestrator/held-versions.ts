@@ -2,6 +2,7 @@
 // its task alone, and any new task that it needs has the previous spec.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isPinned } from "@swarmkit/spec/in-force";
+import { isHeld } from "@swarmkit/spec/local-data";
 import { findHold } from "../records/holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { isTaskDirtyIn } from "./dirty-slots.ts";
@@ -24,4 +25,19 @@ export function omitPinned<Slot extends readonly Task[]>(
 /** Whether the task is out of date and an update may replace it. */
 export function awaitsUpdate(view: ReadView, service: Service, task: Task): boolean {
   return isTaskDirtyIn(view, service, task) && !isPinned(view, service, task);
+}
+
+/**
+ * Returns those of an instance's tasks that a paused update has started beside one of the previous version. They must not
+ * replace it once their fault has passed. `version` is the service as it applies to the instance.
+ */
+export function listWithdrawn(
+  view: ReadView,
+  service: Service,
+  version: Service,
+  tasks: readonly Task[],
+): readonly Task[] {
+  if (version.specVersion?.index === service.specVersion?.index) return [];
+  const later = tasks.filter((task) => isTaskDirtyIn(view, version, task));
+  return tasks.some((task) => !later.includes(task) && !isHeld(task)) ? later : [];
 }

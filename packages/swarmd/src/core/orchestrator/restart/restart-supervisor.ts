@@ -31,6 +31,7 @@ import { slotLeases } from "../../records/slot-leases.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
+import { listWithdrawn } from "../held-versions.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
 import { isDone, isNodeLost, needsRestart } from "../task-health.ts";
@@ -76,8 +77,7 @@ export class RestartSupervisor {
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
     const remaining = shutDownFailed(transaction, others);
-    const isPrevious = version.specVersion?.index !== service.specVersion?.index;
-    if (isPrevious && isWithdrawn(transaction, task, version, remaining)) return;
+    if (listWithdrawn(transaction, service, version, [task, ...remaining]).includes(task)) return;
     const marker = inheritMarker(transaction, task, remaining);
     const mark = requireProof(transaction, service, () =>
       transaction.find("task", { by: "service", serviceId: service.id }),
@@ -345,17 +345,6 @@ function shutDownFailed(transaction: WriteTransaction, tasks: readonly Task[]): 
   const failed = tasks.filter((task) => needsRestart(transaction, task) && !isHeld(task));
   for (const { id } of failed) setDesiredState(transaction, id, "SHUTDOWN");
   return tasks.filter((task) => !failed.includes(task));
-}
-
-/** Whether a failed update had started the task beside one of the previous version, which then keeps the instance. */
-function isWithdrawn(
-  view: ReadView,
-  task: Task,
-  version: Service,
-  others: readonly Task[],
-): boolean {
-  const isOfVersion = (it: Task): boolean => !isTaskDirtyIn(view, version, it);
-  return !isOfVersion(task) && others.some((other) => !isHeld(other) && isOfVersion(other));
 }
 
 /** Marks the replacement of a drained task, or the next attempt of a replacement whose old task still runs. */

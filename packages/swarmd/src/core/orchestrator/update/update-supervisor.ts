@@ -3,13 +3,14 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { isHeld, isIncoming } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
-import { omitPinned } from "../held-versions.ts";
+import { listWithdrawn, omitPinned } from "../held-versions.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isRunning } from "../task-health.ts";
@@ -75,7 +76,10 @@ export class UpdateSupervisor {
       if (tasks.length < 2 || updated.has(tasks) || tasks.some(isIncoming)) continue;
       for (const task of tasks) this.settle(store, service, task, now);
     }
-    if (isUpdatePaused(service)) return;
+    if (isUpdatePaused(service)) {
+      withdrawStarting(store, service, slots);
+      return;
+    }
     const isUpdate = dirty.length > 0 || isUpdateUnderWay(service);
     const plan = planUpdate(store, service);
     const isStarting = (task: Task): boolean =>
@@ -162,6 +166,21 @@ export class UpdateSupervisor {
       const service = transaction.get("service", serviceId);
       if (service !== undefined) writeCompleted(transaction, service, now);
     });
+  }
+}
+
+/** A new task that is already running is settled like any other. */
+function withdrawStarting(
+  store: Batch,
+  service: Service,
+  slots: readonly (readonly Task[])[],
+): void {
+  for (const tasks of slots) {
+    const [first, second] = tasks;
+    if (first === undefined || second === undefined) continue;
+    const version = findVersionFor(store, service, first);
+    for (const task of listWithdrawn(store, service, version, tasks))
+      if (!isRunning(task)) store.update((it) => setDesiredState(it, task.id, "SHUTDOWN"));
   }
 }
 
