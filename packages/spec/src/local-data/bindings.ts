@@ -30,7 +30,7 @@ import {
 } from "./directory-locator.ts";
 import { placeLaterData } from "./later-data.ts";
 import { isSystemPath, isTemplated } from "./local-volumes.ts";
-import { findMovedWriter, listPathPeers } from "./path-peers.ts";
+import { findMovedWriter, listPathSharers } from "./path-peers.ts";
 import {
   guardsRemoteWrites,
   isContested,
@@ -131,7 +131,11 @@ function hasPartner(
   all: readonly Described[],
 ): boolean {
   const spec = state.get("service", user.serviceId)?.spec;
-  const peers = it.kind === "path" ? listPathPeers(state, it) : sharersOf(state, it.name);
+  // A global task that only reads a path is an agent of its node. One that writes would get a second writer.
+  const peers =
+    it.kind === "path"
+      ? listPathSharers(state, it).filter((one) => one.mount.isWritable || !one.service.spec.global)
+      : sharersOf(state, it.name);
   if (spec?.replicated === undefined || peers.some(({ service }) => service.id !== user.serviceId))
     return true;
   if (
