@@ -1,5 +1,6 @@
 // Services that have had separate directories at one path are not brought together unasked.
 import { expect, test } from "vitest";
+import { keepData, recover } from "./recovery.ts";
 import { Scenario } from "./scenario.ts";
 
 async function play(steps: string): Promise<Scenario> {
@@ -26,4 +27,22 @@ test.each([
   for (const step of ["power-off h2", "wait 60"]) await scenario.do(step);
   expect(hostsOf(scenario, "shop_web")).toEqual(hosts);
   await scenario.finish();
+});
+
+test.each([
+  ["/srv/files", "backup restore shop_web --cancel"],
+  ["/srv/files", "volume choose /srv/files --node h3"],
+  ["/srv/files/sub", "backup restore shop_web --cancel"],
+])("after a recovery, a reader of %s keeps its own files through '%s'", async (path, line) => {
+  const scenario = await play(
+    `safe; files h1 ${path}; file accept db /b=${path}:ro; wait 6; file accept web /a=/srv/files method=pause host=h3; wait 10`,
+  );
+  const { world } = scenario;
+  await recover(world, "", true);
+  await keepData(world);
+  expect(hostsOf(scenario, "shop_web")).toEqual([]);
+  const { exitCode, stderr } = await world.run({ line });
+  expect(exitCode, stderr).toBe(0);
+  await scenario.do("wait 60");
+  expect([hostsOf(scenario, "shop_db"), hostsOf(scenario, "shop_web")]).toEqual([["h1"], ["h3"]]);
 });

@@ -321,7 +321,9 @@ function chooseDirectory(
   const writes = [
     ...[...(rival?.restores ?? [])].map(([key, it]) => write(restoreRecords, key, it)),
     ...[...records].map(([key, it]) => write(directoryRecords, key, it)),
-    ...[...surveys].map(([key, it]) => write(surveyRecords, key, it)),
+    ...[...surveys]
+      .filter(([, it]) => !rival?.separateReaders.includes(it.service))
+      .map(([key, it]) => write(surveyRecords, key, it)),
   ];
   if (moved.directories.size > 0 && writes.length > writesMax) {
     const why = `more than ${writesMax} replicas use it`;

@@ -8,21 +8,47 @@ import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
+  isOnOwnDisk,
   isWithin,
   listLaterRivals,
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
 import { findNodeOf, listDirectories, toPathPrefix } from "./directory-locator.ts";
+import { listPathPeers } from "./path-peers.ts";
 import { checkPlacement, type Obstacle } from "./path-users.ts";
 
-/** Makes old copies of the rivals, except those that a writer uses now. */
+/** Makes old copies of the rivals, except those that a writer uses now, or that are a reader's own. */
 export function withoutRivals(state: SwarmState, record: DirectoryRecord): DirectoryRecord {
   const { formerHostnames, path, rivalHostnames = [] } = record;
   const used = listDirectories(state, path).flatMap((it) => (it.isWritable ? it.hostname : []));
-  const left = rivalHostnames.filter((it) => !used.includes(it));
+  const read = listSeparateReaders(state, record).map(({ hostname }) => hostname);
+  const left = rivalHostnames.filter((it) => !used.includes(it) && !read.includes(it));
   const formers = [...new Set([...formerHostnames, ...left])];
   return { ...record, formerHostnames: formers, rivalHostnames: [] };
+}
+
+/**
+ * Returns the records of the replicas that have read their own files at the path, or inside it, on a rival to which the
+ * writer is not known to have moved. Calling those files an old copy would send the readers after the writer.
+ */
+function listSeparateReaders(
+  state: SwarmState,
+  written: DirectoryRecord,
+): readonly DirectoryRecord[] {
+  const { isWritable, path, rivalHostnames = [] } = written;
+  const later = listLaterRivals(written);
+  return (isWritable ? listPathPeers(state, { isWritable, name: path }) : [])
+    .filter(({ mount }) => !mount.isWritable && isWithin(mount.name, path))
+    .flatMap(({ mount, service }) =>
+      listDirectories(state, mount.name).filter(
+        (it) => it.service === service.spec.annotations.name,
+      ),
+    )
+    .filter(
+      (it) =>
+        isOnOwnDisk(it) && rivalHostnames.includes(it.hostname) && !later.includes(it.hostname),
+    );
 }
 
 export type RivalChoice =
@@ -35,6 +61,8 @@ export type RivalChoice =
       readonly leftHostnames: readonly string[];
       /** The hosts whose directories are known to be later than the chosen one. */
       readonly laterHostnames: readonly string[];
+      /** The services that continue with the separate files that they have read. */
+      readonly separateReaders: readonly string[];
     };
 
 /** Returns undefined unless a recovery or a replica waits for the choice. */
@@ -73,11 +101,15 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
   const givenUp = contested
     .flatMap((it) => [...(it.rivalHostnames ?? []), ...(isKept ? [] : [it.hostname])])
     .filter((it) => it !== host.hostname);
+  // A recovery asks only where the writer's files are.
+  const readers =
+    waiting.length > 0 ? contested.flatMap((it) => listSeparateReaders(state, it)) : [];
+  const outdated = givenUp.filter((it) => !readers.some(({ hostname }) => hostname === it));
   const choose = (it: DirectoryRecord): DirectoryRecord => ({
     ...it,
     ...(isKept ? {} : host),
     ...(!isKept || isOwn(it) ? unknownDirectory : {}),
-    formerHostnames: [...new Set([...it.formerHostnames, ...givenUp])],
+    formerHostnames: [...new Set([...it.formerHostnames, ...outdated])],
     rivalHostnames: [],
   });
   const survives = (copy: string): boolean => {
@@ -100,6 +132,7 @@ export function chooseRival(state: SwarmState, path: string, node: Node): RivalC
     leftHostnames: waiting.length > 0 ? [] : [...left],
     laterHostnames:
       isKept && waiting.length === 0 ? [...new Set(contested.flatMap(listLaterRivals))] : [],
+    separateReaders: readers.map(({ service }) => service),
     directories: new Map(users.map(([key, it]) => [key, choose(it)])),
     restores: new Map(waiting.map(([key, it]) => [key, resume(it)])),
   };
