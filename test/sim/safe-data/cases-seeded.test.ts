@@ -238,6 +238,11 @@ test.each([
     3010443,
     "wait 1; safe; file accept db /a=anonymous replicas=3; writing file accept db /b=anonymous; flags yes db canary=1 image=store; crash db",
   ],
+  [
+    "a recalled replica keeps what its task writes before its start is reported",
+    3030981,
+    "wait 1; safe; flush; file accept db /c=own; wait 6; write; rejoin h1",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

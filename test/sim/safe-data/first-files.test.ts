@@ -100,3 +100,36 @@ test("the advised choice between diverged copies needs no --force", async () => 
   await world.wait(20_000);
   expect(first.listRunning()).toHaveLength(1);
 });
+
+test.each([
+  ["own", "shop_own", 0],
+  ["own", "shop_own", 60],
+  ["/srv/files", "/srv/files", 0],
+  ["/srv/files", "/srv/files", 60],
+])(
+  "a replica finds its first files in %s (%s) on a host that rejoins after %d s",
+  async (word, source, seconds) => {
+    const scenario = new Scenario(1);
+    const { world } = scenario;
+    for (const step of ["safe", `file accept db /c=${word}`, "wait 6"]) await scenario.do(step);
+    const [first, ...others] = world.hosts;
+    expect(first.listRunning()).toHaveLength(1);
+    await world.do("leave h1");
+    first.node.write(source, { file: "first" });
+    await world.wait(seconds * 1000);
+    await world.do("rejoin h1");
+    await world.wait(60_000);
+    expect(others.flatMap((it) => it.listRunning())).toEqual([]);
+    expect(first.listRunning()).toHaveLength(1);
+    expect((await world.run({ line: "status" })).stdout).not.toContain("volume choose");
+  },
+);
+
+test("a replica with an unused directory waits for its host if that is already rejoining", async () => {
+  const scenario = new Scenario(1);
+  for (const step of ["safe", "file accept db /c=/srv/files", "wait 6", "write", "rejoin h1"])
+    await scenario.do(step);
+  await scenario.finish();
+  const { disks, replicas } = scenario.world;
+  expect(disks.hosts.filter((it) => replicas.hasVisited(it, "/srv/files"))).toEqual(["h1"]);
+});

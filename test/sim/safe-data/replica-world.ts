@@ -252,9 +252,11 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   protected override async happen(step: string): Promise<boolean> {
     for (const { agent, name } of this.hosts) {
-      if (step !== `power-off ${name}`) continue;
-      this.replicas.cutOff(this.disks.listLatest(name));
-      agent.hasDeadSession = agent.sessionId !== "";
+      const isPoweredOff = step === `power-off ${name}`;
+      // A rejoin begins with a power cut, unless the host is off already.
+      if (isPoweredOff || (step === `rejoin ${name}` && !agent.isCutOff))
+        this.replicas.cutOff(this.disks.listLatest(name));
+      if (isPoweredOff) agent.hasDeadSession = agent.sessionId !== "";
     }
     if (step.startsWith("rejoin ")) this.replicas.noteRejoin(step.slice(-2));
     const isEvent = super.happen(step);

@@ -329,10 +329,13 @@ function listDeciding(
   const writer = placeRemoteWriter(state, user);
   if (writer !== undefined) return [writer];
   const free = bindings.filter(({ isFree }) => isFree);
+  const [slot, directories] = [placeSlot(state, user), placeDirectories(state, user)];
+  // Only a directory's record recognizes a host that has rejoined, where the last task may have left its first files.
+  const hasRejoined =
+    !state.get("node", slot?.nodeId ?? "") && state.get("node", directories?.nodeId ?? "");
   const fallback =
     free.find(({ location }) => location)?.place ??
-    placeSlot(state, user) ??
-    placeDirectories(state, user);
+    (hasRejoined ? directories : (slot ?? directories));
   if (fallback === undefined) return [];
   return [
     free.length > 0 && !staysOnNode(state, user) ? { ...fallback, isRequired: false } : fallback,

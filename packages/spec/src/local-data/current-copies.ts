@@ -100,9 +100,13 @@ function findNewest(
     presence !== "missing" || hasService(serviceId);
   const superseded = newest.find((copy) => isSuperseded(copy) && isAwaited(copy));
   if (superseded !== undefined) return { record: superseded, onNodes: [], rivals: [] };
+  // The record of a host's former node ID can predate the first files.
   const onNodes = newest
     .filter(({ presence }) => presence !== "missing")
-    .sort((left, right) => right.usedAt - left.usedAt);
+    .sort(
+      (left, right) =>
+        right.usedAt - left.usedAt || Number(isUnusedCopy(left)) - Number(isUnusedCopy(right)),
+    );
   const [record] = onNodes.length > 0 || !newest.every(isAwaited) ? onNodes : newest;
   return record && { record, onNodes, rivals: [] };
 }

@@ -35,15 +35,26 @@ import { rejectOnOtherCopy } from "./enforce-copies.ts";
 export function returnToFiles(store: Batch, event: StoreEvent, now: Millis): void {
   if (event.table === "task" && event.kind === "update" && !isTerminal(event.old.status.state))
     finishRecall(store, event.object, now);
-  if (event.table !== "resource" || event.kind !== "update") return;
-  const { object, old } = event;
-  if (object.kind === copyRecords.kind && isUnusedCopy(copyRecords.read(old)))
-    returnToVolume(store, copyRecords.read(object), now, true);
-  if (object.kind !== directoryRecords.kind) return;
+  if (event.table !== "resource" || event.kind === "remove") return;
+  const { object } = event;
+  const old = event.kind === "update" ? event.old : undefined;
+  if (object.kind === copyRecords.kind) {
+    const copy = copyRecords.read(object);
+    const before = old ? [copyRecords.read(old)] : listFormerRecords(store, copy);
+    if (before.every(isUnusedCopy)) returnToVolume(store, copy, now, true);
+  }
+  if (object.kind !== directoryRecords.kind || old === undefined) return;
   const [before, record] = [directoryRecords.read(old), directoryRecords.read(object)];
   if (!before.isDiverged) returnToDirectory(store, object, now, true);
   if (before.isUnused && !record.isUnused && before.nodeId === record.nodeId)
     recallReplacements(store, record, now);
+}
+
+/** A host that has rejoined reports its copy under a new node ID. Its former record may be gone if that was unused. */
+function listFormerRecords(view: ReadView, copy: CopyRecord): readonly CopyRecord[] {
+  return listCopies(view, copy.name).filter(
+    ({ dataId, nodeId }) => dataId === copy.dataId && nodeId !== copy.nodeId,
+  );
 }
 
 /** The recalled tasks have reported any files by the time they have all stopped. */
@@ -59,9 +70,11 @@ function finishRecall(store: Batch, task: Task, now: Millis): void {
       returnToDirectory(store, resource, now, false);
 }
 
-/** Has the orchestrator stop those of the tasks that run. Returns whether there are any. */
+/** Has the orchestrator stop the tasks that run, or whose start may be unreported. Returns whether there are any. */
 function recall(store: Batch, tasks: readonly Task[], name: string): boolean {
-  const running = tasks.filter((it) => hasStarted(it) && !isTerminal(it.status.state));
+  const running = tasks.filter(
+    (it) => (hasStarted(it) || it.desiredState === "RUNNING") && !isTerminal(it.status.state),
+  );
   for (const task of running) {
     const labels = { ...task.annotations.labels, [taskMarkers.recalledBy]: name };
     const marked = { ...task, annotations: { ...task.annotations, labels } };
