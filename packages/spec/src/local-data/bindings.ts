@@ -9,6 +9,7 @@ import type { MountRole } from "../policies/data-policies.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import { isUnusedCopy } from "../records/volume-copies.ts";
+import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { listMounted, type MountedData } from "./data.ts";
 import {
@@ -134,7 +135,9 @@ function hasPartner(
   // A global task that only reads a path is an agent of its node. One that writes would get a second writer.
   const peers =
     it.kind === "path"
-      ? listPathSharers(state, it).filter((one) => one.mount.isWritable || !one.service.spec.global)
+      ? listPathSharers(state, it).filter(
+          (one) => one.mount.isWritable || !isGlobal(one.service.spec),
+        )
       : sharersOf(state, it.name);
   if (spec?.replicated === undefined || peers.some(({ service }) => service.id !== user.serviceId))
     return true;
