@@ -46,3 +46,28 @@ test.each([
   await scenario.do("wait 60");
   expect([hostsOf(scenario, "shop_db"), hostsOf(scenario, "shop_web")]).toEqual([["h1"], ["h3"]]);
 });
+
+const takeOver =
+  "safe; file accept db /a=anonymous; file accept web /a=/srv/photos /b=anonymous; wait 6";
+
+test("a takeover that adds a mount with files on another node needs consent", async () => {
+  const scenario = await play(`${takeOver}; file script db /a=own /b=/srv/photos:ro`);
+  expect(scenario.world.log.join("\n")).toContain(
+    "shop_db.1 would stay stopped: its data keeps it on h1",
+  );
+});
+
+test.each(["", " hook=ok"])(
+  "a replica waits if another service%s fills its volume elsewhere before the takeover",
+  async (hook) => {
+    const scenario = await play(
+      `${takeOver}; file accept db /a=own /b=/srv/photos:ro; file accept web /a=own${hook}; wait 10`,
+    );
+    expect(hostsOf(scenario, "shop_db")).toEqual([]);
+    expect((await scenario.world.run({ line: "task why shop_db" })).stdout).toContain(
+      "roll the service back",
+    );
+    await scenario.finish();
+    expect(hostsOf(scenario, "shop_db")).toEqual(["h1"]);
+  },
+);

@@ -15,6 +15,7 @@ import {
 } from "../local-data/directories.ts";
 import { findNodeOf, isLeftOver, listDirectories } from "../local-data/directory-locator.ts";
 import { listMeantExports } from "../local-data/exports.ts";
+import { takenOverBy } from "../local-data/kept-mounts.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { listSoleWriters } from "../local-data/path-peers.ts";
 import { adviseOnChoice, adviseOnJobData } from "../local-data/path-users.ts";
@@ -385,8 +386,10 @@ function listTies(
   proposal: Proposal,
 ): readonly Tie[] {
   const kept = mountsOf(spec).map(storageOf);
+  const takenOver = mountsOf(spec).map(takenOverBy);
   return owned.flatMap(({ binding, isEmpty, mount: own, slot }) => {
-    const node = binding?.place?.isRequired && kept.includes(storageOf(own)) && binding.node;
+    const isKept = kept.includes(storageOf(own)) || takenOver.includes(own.source);
+    const node = binding?.place?.isRequired && isKept && binding.node;
     if (!node || isEmpty || isOnShare(binding.directory)) return [];
     return proposal.eligibleNodes(spec).has(node) ? { name: binding.name, node, own, slot } : [];
   });

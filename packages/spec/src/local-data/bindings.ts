@@ -40,6 +40,7 @@ import {
   placeContested,
   placeDirectories,
   placeDirectory,
+  placeOvertaken,
   placeRemoteWriter,
   placeSlot,
   placeVolume,
@@ -250,7 +251,7 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
         ...mounted,
         location,
         node: location.node,
-        place: placeVolume(state, user, location),
+        place: placeOvertaken(state, user, location) ?? placeVolume(state, user, location),
       };
     const origin = locateOrigin(state, user, mounted.source);
     if (origin !== undefined) return { ...mounted, place: placeVolume(state, user, origin) };

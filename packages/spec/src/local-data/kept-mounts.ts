@@ -168,3 +168,6 @@ export function ignoreKeptMounts(left: TaskSpec, right: TaskSpec): readonly [Tas
 function isMarked({ volumeOptions }: Mount): boolean {
   return markerNames.some((name) => readLabel(volumeOptions?.labels, name) !== undefined);
 }
+
+/** Begins the last user in the marker of a volume that has given its files away, until a task starts on it again. */
+export const copiedPrefix = "copy to ";

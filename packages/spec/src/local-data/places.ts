@@ -14,7 +14,7 @@ import { isTerminal } from "../task-state.ts";
 import { newestFirst } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
 import { usersOf } from "./copy-users.ts";
-import { isSuperseded } from "./current-copies.ts";
+import { isOnNode, isSuperseded } from "./current-copies.ts";
 import { volumeOn } from "./data.ts";
 import {
   type DirectoryRecord,
@@ -34,11 +34,13 @@ import {
   locateDirectories,
 } from "./directory-locator.ts";
 import { isImported } from "./imports.ts";
+import { copiedPrefix } from "./kept-mounts.ts";
 import { listRemoteWrites } from "./local-volumes.ts";
 import { findLabels, isStickyByProtection, protectsPlace } from "./protection.ts";
+import { slotKey } from "./records.ts";
 import { awaitsSlotNode, findSlotNodeId, findSlotRecord, isSticky } from "./slot-locator.ts";
 import { differentDataDoubt, formatDoubt, hasStopped, rivalFilesDoubt } from "./task-moves.ts";
-import { type Location, ownerOf, sharersOf } from "./volume-locator.ts";
+import { type Location, locateOrigin, ownerOf, sharersOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 export interface Place {
@@ -68,6 +70,26 @@ export function placeVolume(state: SwarmState, user: VolumeUser, location: Locat
     isRequired,
     doubt: isChoice ? undefined : describeDoubt({ ...location, alternatives }),
   };
+}
+
+/** A replica must not follow another service's copy of a volume to a node that lacks the anonymous files which it takes over. */
+export function placeOvertaken(
+  state: SwarmState,
+  user: VolumeUser,
+  { current, isOwn, mount }: Location,
+): Place | undefined {
+  const key = slotKey(user.serviceAnnotations.name, user.slot);
+  const { hostname, serviceId, usedBy } = current.record;
+  const origin =
+    isOwn || ["", user.serviceId].includes(serviceId)
+      ? undefined
+      : locateOrigin(state, user, mount.source);
+  if (origin?.current.record.writer !== key || isOnNode(current, origin.node?.id ?? ""))
+    return undefined;
+  if (origin.current.record.usedBy.startsWith(copiedPrefix)) return undefined;
+  const place = placeVolume(state, user, origin);
+  const why = `${usedBy} has used it on ${hostname}, so it cannot get the files of the anonymous volume on ${place.hostname}; roll the service back, and then mount a volume that nothing else uses`;
+  return { ...place, isRequired: true, doubt: formatDoubt(mount.name, why) };
 }
 
 /** Returns why the location does not name one node that has the data. */

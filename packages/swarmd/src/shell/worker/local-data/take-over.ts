@@ -2,7 +2,7 @@
 
 import { dirname, join } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { takenOverBy } from "@swarmkit/spec/kept-mounts";
+import { copiedPrefix, takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { wireTexts } from "@swarmkit/spec/text";
@@ -13,9 +13,6 @@ import type { LocalVolumes } from "./local-volumes.ts";
 import { hasFiles } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
-
-/** A marker's last user, until a task starts on the copy again. */
-const copiedPrefix = "copy to ";
 
 /** `task` has no templates. Throws an `ExecutorError` if it must not start. */
 export async function takeOverVolumes(
