@@ -243,6 +243,11 @@ test.each([
     3030981,
     "wait 1; safe; flush; file accept db /c=own; wait 6; write; rejoin h1",
   ],
+  [
+    "a hook of a global service uses the files of a host whose task is being replaced",
+    4003186,
+    "wait 1; safe; file accept db /a=own /c=spare method=dump mode=global; file accept web /a=spare /c=anonymous roles=/b=scratch; flags yes db hook=ok /a=own; wait 6; flags yes db /b=anonymous",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

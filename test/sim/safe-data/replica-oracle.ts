@@ -123,9 +123,12 @@ export class ReplicaOracle {
 
   /** Rule: a hook has the files that its service's first replica has in the same mount, or its global task on that host. */
   checkHook(service: string, host: string, mounts: readonly Mounted[]): void {
+    // An update may have stopped that host's task, and has yet to start the next one.
+    const stopped = this.#latest.get(`${service}.1`)?.isGlobal ? this.#latest.values() : [];
     const { replica = `${service}.1` } =
-      [...this.#running].find((it) => it.service === service && it.isGlobal && it.host === host) ??
-      {};
+      [...this.#running, ...stopped].find(
+        (it) => it.service === service && it.isGlobal && it.host === host,
+      ) ?? {};
     for (const mount of mounts) {
       const before = this.#sights.get(keyOf({ replica, ...mount }));
       const writes = this.#disks.read(host, mount.location);
