@@ -2475,7 +2475,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 object_id string
 6 task_id string
 7 changed_at int64
-8 codes string repeated`,
+8 codes string repeated
+9 log_lines string repeated`,
   TakeOverRepositoryRequest: `swarmkit.extension.v1.TakeOverRepositoryRequest`,
   TakeOverRepositoryResponse: `swarmkit.extension.v1.TakeOverRepositoryResponse
 1 ticket uint64`,

@@ -5082,6 +5082,8 @@ export interface SwarmProblem extends Message {
   readonly changedAt: number;
   /** Every code that applies, starting with that of the findings. Empty if the leader is of release 0.5.0. */
   readonly codes: readonly string[];
+  /** The masked output of a failed backup, verification or restore. Empty for a viewer. */
+  readonly logLines: readonly string[];
 }
 
 /** Empty. */

@@ -37,6 +37,7 @@ export {
   findBackupProblems,
   formatBackupTime,
 } from "./problems.ts";
+export { type SplitText, splitOutput, withoutOutput } from "./quoted-output.ts";
 export type * from "./records.ts";
 export {
   currentKey,

@@ -11,6 +11,7 @@ import { type Action, advise, type Remedy } from "../text/action.ts";
 import { adviseRetry, formatRestoreCommand } from "../text/restore-command.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
 import { offerCancel } from "./holds.ts";
+import { splitOutput } from "./quoted-output.ts";
 import {
   type BackupStatus,
   currentKey,
@@ -51,6 +52,8 @@ export interface BackupProblem extends Remedy {
   readonly serviceId: string;
   readonly what: string;
   readonly why: string;
+  /** The output that the error quotes. */
+  readonly logLines?: readonly string[];
 }
 
 export const backupRecordKinds: readonly Pick<RecordKind<unknown>, "kind" | "namePrefix">[] = [
@@ -80,7 +83,12 @@ export function findBackupProblems(state: SwarmState, nowMs: number): readonly B
     ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
     ...expected.flatMap(([name]) => checkVerification(state, name)),
     ...(isEnabled ? expected.flatMap(([name, status]) => checkSchedule(name, status)) : []),
-  ];
+  ].map(separateOutput);
+}
+
+function separateOutput(problem: BackupProblem): BackupProblem {
+  const { logLines, text } = splitOutput(problem.why);
+  return logLines.length === 0 ? problem : { ...problem, why: text, logLines };
 }
 
 /** Only a service with a volume can have a restore command. */

@@ -52,7 +52,7 @@ const zoneLabels = ["zone", "availability_zone", "topology.kubernetes.io/zone", 
 
 export function detectBackups({ nowMs, state }: SwarmFacts): Verdicts<BackupProblem["code"]> {
   const problems = findBackupProblems(state, nowMs);
-  return problems.map(({ code, name, serviceId, what, ...reason }) => ({
+  return problems.map(({ code, logLines, name, serviceId, what, ...reason }) => ({
     ...warning(code, "backup", name, what.replace(/^the /, "The "), reason),
     // A failed backup becomes overdue, which is still the same problem.
     id: `${code === "backup-overdue" ? "backup-failed" : code}/${name}`,
@@ -61,6 +61,7 @@ export function detectBackups({ nowMs, state }: SwarmFacts): Verdicts<BackupProb
         ? "error"
         : "warning",
     objectId: serviceId,
+    ...(logLines && { logLines }),
   }));
 }
 

@@ -21,6 +21,8 @@ export interface Detection<Code extends string = string> {
   readonly objectId?: string;
   /** The task that is explained. */
   readonly taskId?: string;
+  /** The output of a command or task that is gone, so that no report can read its log. */
+  readonly logLines?: readonly string[];
   /** The last change of the task, update or node. */
   readonly changedAt?: number;
   /** Listed, but undecided for notifications, because it is intended or the result of another problem. */
@@ -28,7 +30,8 @@ export interface Detection<Code extends string = string> {
 }
 
 /** Fields that do not apply are empty or 0. */
-export type Problem = Required<Omit<Detection, "isQuiet">>;
+export type Problem = Required<Omit<Detection, "isQuiet" | "logLines">> &
+  Pick<Detection, "logLines">;
 
 /** The problem with this ID may begin or end with time alone. Its notification neither opens nor closes. */
 export interface Undecided {
@@ -90,10 +93,10 @@ function toMessage({ code, name, reasons, severity, ...rest }: Problem): SwarmPr
     remedy: advice.remedy.slice(0, textLengthMax),
     ...toActionField(advice),
   }));
-  return { ...rest, changedAt: Math.floor(rest.changedAt), findings };
+  return { logLines: [], ...rest, changedAt: Math.floor(rest.changedAt), findings };
 }
 
-export function readProblem({ findings, ...rest }: SwarmProblem): Problem {
+export function readProblem({ findings, logLines, ...rest }: SwarmProblem): Problem {
   const { code = "", severity, subject = "" } = findings[0] ?? {};
   const reasons = findings.map(({ action, reason, remedy }) => ({
     why: reason,
@@ -106,6 +109,7 @@ export function readProblem({ findings, ...rest }: SwarmProblem): Problem {
     name: subject,
     ...rest,
     codes: rest.codes.length > 0 ? rest.codes : [code],
+    ...(logLines.length > 0 && { logLines }),
     reasons,
   };
 }

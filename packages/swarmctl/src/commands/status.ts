@@ -4,6 +4,7 @@ import { CliError, CommandExit, exitCodes } from "../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";
 import { detail, formatDetails } from "../format/details.ts";
 import { nameSome, nodeName } from "../format/names.ts";
+import { toPrintable } from "../format/printable.ts";
 import { formatReport } from "../format/task-explanation.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../operations/command/define-command.ts";
@@ -48,7 +49,7 @@ export const statusCommand: AnyCommand = defineCommand<ReportFlags>({
       nodes: { ready: nodes.length - silent.length, total: nodes.length },
       services: { total: services.length },
       ...(floatingIp && { floatingIp }),
-      problems,
+      problems: problems.map(({ logLines: _, ...problem }) => problem),
     };
     const summary = formatDetails([
       ...detail(0, "Leader", report.leader),
@@ -78,8 +79,10 @@ function formatProblems(
   const quoting = sorted.filter(({ taskId }) => taskId !== "").slice(0, excerptsMax);
   return Promise.all(
     sorted.map(async (problem) => {
-      const { code, reasons, severity, taskId, title } = problem;
-      const log = quoting.includes(problem) ? await loadExcerpt(context, taskId) : [];
+      const { code, logLines = [], reasons, severity, taskId, title } = problem;
+      const log = quoting.includes(problem)
+        ? await loadExcerpt(context, taskId)
+        : logLines.map((line) => toPrintable(line));
       const heading = `${severity}: ${title} [${code}]`;
       return formatReport({ heading, reasons, log }, context.widthMax, briefLinesMax);
     }),

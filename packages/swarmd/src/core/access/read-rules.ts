@@ -1,6 +1,7 @@
 // What viewers and deployers may read. A viewer sees every stack without its secrets. A deployer sees its own stacks
 // whole, the nodes, and the swarm's settings.
 import type {
+  BackupEntry,
   GetGatewayResponse,
   GetResourceRequest,
   GetResourceResponse,
@@ -15,6 +16,7 @@ import type {
   SwarmEvent,
   WatchMessage,
 } from "@swarmkit/proto/types";
+import { withoutOutput } from "@swarmkit/spec/backups";
 import { matchesLabels } from "../control/select.ts";
 import { hideDigests } from "../docker-api/content-digests.ts";
 import { authorOf } from "../model/author.ts";
@@ -189,7 +191,7 @@ export const readRules: RpcRules = {
   GetResource: { viewer: getRecord, deployer: getRecord },
   ListResources: { viewer: listRecords, deployer: listRecords },
   ListBackups: {
-    viewer: everything,
+    viewer: { show: (list) => ({ ...list, backups: list.backups.map(hideInBackup) }) },
     deployer: {
       show: ({ backups }, scope) => ({
         backups: backups.filter((it) => !it.otherSwarmId && ownsServiceName(scope, it.service)),
@@ -346,11 +348,20 @@ function hideAttachments(node: Node): Node {
   return { ...node, attachment: undefined, attachments: [] };
 }
 
+function hideInBackup(backup: BackupEntry): BackupEntry {
+  const files = backup.files.map(({ warning, ...file }) => ({
+    ...file,
+    warning: warning && { ...warning, text: withoutOutput(warning.text) },
+  }));
+  return { ...backup, files };
+}
+
 function hideInEvent(event: SwarmEvent): SwarmEvent {
+  const message = event.kind === "backup" ? withoutOutput(event.message) : event.message;
   return {
     ...event,
     name: hideDigests(event.name),
-    message: hideDigests(withoutHealthOutput(maskQuotedCommand(event.message))),
+    message: hideDigests(withoutHealthOutput(maskQuotedCommand(message))),
   };
 }
 

@@ -1,6 +1,7 @@
 // The records that viewers and deployers may see and write. Kinds that extensions register are for administrators.
 import type { Any, Resource } from "@swarmkit/proto/types";
 import { maskAnnotations } from "@swarmkit/spec/access";
+import { withoutOutput } from "@swarmkit/spec/backups";
 import { directoryRecords } from "@swarmkit/spec/directories";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
@@ -46,10 +47,19 @@ const hidden: Show = () => undefined;
 /** Payloads hold specs, with their environment variables. */
 const withoutPayload: Show = (resource) => ({ ...resource, payload: undefined });
 
-const withoutCommand: Show = (resource) => ({
+const withoutCommand = (resource: Resource): Resource => ({
   ...resource,
   annotations: maskAnnotations(resource.annotations),
 });
+
+/** Errors, warnings and notes may quote an application's output. */
+function hideOutput({ annotations, ...resource }: Resource): Resource {
+  const labels = Object.entries(annotations.labels).map(([key, text]) => [
+    key,
+    withoutOutput(text),
+  ]);
+  return { ...resource, annotations: { ...annotations, labels: Object.fromEntries(labels) } };
+}
 
 function shownIf(isOwn: (scope: Scope, key: string, resource: Resource) => boolean): Show {
   return (resource, scope) => (isOwn(scope, keyOf(resource), resource) ? resource : undefined);
@@ -89,9 +99,9 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   run: { viewer: shown, deployer: byServiceId },
   slot: { viewer: shown, deployer: bySlot },
   move: { viewer: shown, deployer: bySlot },
-  backupStatus: { viewer: shown, deployer: byServiceName },
-  backupVerification: { viewer: withoutDigests, deployer: byServiceName },
-  restore: { viewer: withoutCommand, deployer: byServiceName },
+  backupStatus: { viewer: hideOutput, deployer: byServiceName },
+  backupVerification: { viewer: (it) => hideOutput(withoutDigests(it)), deployer: byServiceName },
+  restore: { viewer: (it) => hideOutput(withoutCommand(it)), deployer: byServiceName },
   volumeCopy: {
     viewer: shown,
     deployer: shownIf((scope, _, resource) =>

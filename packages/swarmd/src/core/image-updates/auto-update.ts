@@ -7,6 +7,7 @@ import {
   isRestoreActive,
   isRestoreWatched,
   restoreRecords,
+  withoutOutput,
 } from "@swarmkit/spec/backups";
 import {
   autoUpdatePolicy,
@@ -102,7 +103,7 @@ function findObstacle(view: ReadView, service: Service, now: Millis): string | u
     (it) => it.serviceId === id && (isRestoreActive(it) || isRestoreWatched(it)),
   );
   if (isRestored || isRecovering(view)) return "its data is being restored";
-  return findWatch(view, id).failure || undefined;
+  return withoutOutput(findWatch(view, id).failure) || undefined;
 }
 
 type BackupState = "missing" | "running" | "ready" | { readonly error: string };

@@ -1,7 +1,14 @@
 import { once } from "node:events";
 import { getCodec } from "@swarmkit/proto";
+import {
+  newBackupStatus,
+  newRepository,
+  repositoryRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
 import { expect, test } from "vitest";
 import { formats, type Notice, newReceiver } from "../../../core/notify/records.ts";
+import { putRecord } from "../../../core/records/records.ts";
 import { aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
@@ -45,7 +52,7 @@ function start() {
       { clock, logs: { subscribe } },
       new AbortController().signal,
     );
-  return { add, asked, clock };
+  return { add, asked, clock, harness };
 }
 
 test.each(formats.filter((format) => format !== "heartbeat"))(
@@ -74,4 +81,25 @@ test("lost nodes delay a message by three seconds in all, and five tasks are ask
     0, 0, 0, 0, 0, 1, 0,
   ]);
   expect(asked).toEqual(ids.slice(1, 5));
+});
+
+test.each([
+  ["this release", ""],
+  ["an earlier release", ": then"],
+])("a backup's notice of %s has the output only on request", async (_, quoted) => {
+  const { add, harness } = start();
+  const why = "the backup command exited with status 1";
+  harness.change((tx) => {
+    putRecord(tx, repositoryRecords, "current", newRepository);
+    const status = { ...newBackupStatus, schedule: "@daily", error: `${why}: now` };
+    putRecord(tx, statusRecords, "web", status);
+  });
+  const reasons = [{ why: why + quoted, remedy: "" }];
+  const failed = { ...notice, kind: "backup", taskId: undefined, reasons };
+  const expected = { reasons: [{ why }], logLines: undefined };
+  expect(await add([failed, { ...failed, kind: "image" }], false)).toMatchObject([
+    expected,
+    expected,
+  ]);
+  expect(await add([failed])).toMatchObject([{ ...expected, logLines: ["now"] }]);
 });

@@ -1,4 +1,5 @@
 // Adds the last log lines of failed tasks to a delivery, if its receiver has asked for them.
+import { findBackupProblems, splitOutput, withoutOutput } from "@swarmkit/spec/backups";
 import {
   Excerpt,
   excerptsMax,
@@ -9,6 +10,7 @@ import {
 } from "@swarmkit/spec/problems";
 import { toPrintable } from "@swarmkit/spec/text";
 import { maskOutput } from "../../../core/control/mask-output.ts";
+import { shorten } from "../../../core/notify/announcer.ts";
 import type { Delivery } from "../../../core/notify/courier.ts";
 import type { Notice } from "../../../core/notify/records.ts";
 import type { ReadView } from "../../../core/store/types.ts";
@@ -36,13 +38,33 @@ export function addLogLines(
     .filter(({ closedAt, taskId }) => receiver.logLines && closedAt === 0 && taskId)
     .slice(0, excerptsMax);
   return Promise.all(
-    notices.map(async (notice) => ({
-      ...notice,
-      logLines: quoting.includes(notice)
+    notices.map(async (notice) => {
+      const isWanted = receiver.logLines && notice.closedAt === 0;
+      if (notice.kind === "backup" || notice.kind === "image")
+        return { ...hideOutput(notice), logLines: isWanted ? findOutput(notice, view) : undefined };
+      const logLines = quoting.includes(notice)
         ? await readLines(String(notice.taskId), view, sources, signal)
-        : undefined,
-    })),
+        : undefined;
+      return { ...notice, logLines };
+    }),
   );
+}
+
+/** An earlier release has stored its notices with the output in their reasons. */
+function hideOutput(notice: Notice): Notice {
+  return {
+    ...notice,
+    reasons: notice.reasons.map((it) => ({ ...it, why: withoutOutput(it.why) })),
+  };
+}
+
+function findOutput({ name, reasons }: Notice, view: ReadView): readonly string[] | undefined {
+  const { text, logLines: stored } = splitOutput(reasons[0]?.why ?? "");
+  const { logLines = stored } =
+    findBackupProblems(view, Date.now()).find(
+      (it) => it.name === name && shorten(it.why) === text,
+    ) ?? {};
+  return logLines.length > 0 ? logLines.map(toPrintable) : undefined;
 }
 
 async function readLines(
