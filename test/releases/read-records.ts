@@ -25,7 +25,11 @@ import { listResources } from "../../packages/swarmd/src/core/control/resources.
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
-import { limitRecords, watchRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
+import {
+  barredRecords,
+  limitRecords,
+  watchRecords,
+} from "../../packages/swarmd/src/core/records/image-watch.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
 import {
   groupRecords,
@@ -136,6 +140,7 @@ async function readBackupRecords(
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),
     lostHistory: await read(lostHistoryRecords),
+    barredImages: await read(barredRecords),
     imageWatch: await read(watchRecords),
     registryLimit: await read(limitRecords),
     recovery: await read(backups.recoveryRecords),

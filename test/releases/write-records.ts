@@ -30,7 +30,11 @@ import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/reco
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
-import { limitRecords, watchRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
+import {
+  barredRecords,
+  limitRecords,
+  watchRecords,
+} from "../../packages/swarmd/src/core/records/image-watch.ts";
 import {
   groupRecords,
   machineRecords,
@@ -431,6 +435,7 @@ async function ask(control: ControlCaller, method: Method, request: object): Pro
 }
 
 async function writeImageWatch(client: Parameters<typeof createRecord>[0]): Promise<void> {
+  await createRecord(client, barredRecords, "shop/shop_db", { digests: ["sha256:3"] });
   await createRecord(client, limitRecords, "registry.example:5000", { retryAt: 4e12, count: 2 });
   await createRecord(client, watchRecords, "test-service", {
     checks: [{ image: "app:1@sha256:1", latest: "sha256:2", error: "", failures: 0, checkedAt: 1 }],

@@ -179,6 +179,7 @@ export const resourceKinds = {
   recovery: "swarmkit.ts.recovery",
   image: "swarmkit.ts.image",
   imageTag: "swarmkit.ts.image-tag",
+  barredImages: "swarmkit.ts.barred-images",
   imageWatch: "swarmkit.ts.image-watch",
   registryLimit: "swarmkit.ts.registry-limit",
   acme: "swarmkit.ts.acme",

@@ -142,6 +142,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   volumeLocation: forViewers,
   // The leader looks tags up with its own client certificates, which users must not get answers through.
   imageWatch: forAdmins,
+  barredImages: forAdmins,
   registryLimit: forAdmins,
   joinToken: forAdmins,
   loginRule: forAdmins,

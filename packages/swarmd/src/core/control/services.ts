@@ -28,6 +28,7 @@ import { findSecondWriter } from "../local-data/second-writers.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { confirmDeployed, recordService } from "../records/claims.ts";
 import { keepGatewaySettings } from "../records/gateway.ts";
+import { inheritBarred, keepBarred } from "../records/image-watch.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import {
   keepRevisedAt,
@@ -106,6 +107,7 @@ export function createService(
     return refuse("already-exists", `${created.message}: service ${name} already exists`);
   }
   recordCreator(tx, service.id);
+  inheritBarred(tx, service);
   recordService(tx, undefined, service.spec);
   confirmDeployed(tx, undefined, spec, request, context.now);
   return toOutcome(created, () => ({ service: tx.get("service", service.id) }));
@@ -211,6 +213,7 @@ export function removeService(
   if (service === undefined) return notFound("service", serviceId);
   keepGatewaySettings(tx, service);
   keepRevisedAt(tx, service);
+  keepBarred(tx, service);
   removeRevisions(tx, serviceId);
   for (const run of listRuns(tx, serviceId)) tx.remove("service", run.serviceId);
   const removed = tx.remove("service", serviceId);

@@ -4,12 +4,19 @@ import { autoUpdatePolicy, checkImagesPolicy, listServiceImages } from "@swarmki
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { defineRecordKind, json, type RecordKind, selectLike } from "@swarmkit/spec/records";
-import { type noRevision, readRevisionSpec, revisionRecords } from "@swarmkit/spec/releases";
+import {
+  describeCurrent,
+  type noRevision,
+  readRevisionSpec,
+  revisionRecords,
+} from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, findResources, putRecord } from "./records.ts";
+import { findRecord, findResources, putRecord, removeRecord } from "./records.ts";
 
 const rememberedMax = 50;
+const removedServicesMax = 500;
 
 export interface ImageCheck {
   /** What the service had when the lookup began. The answer may be older than any image that it has got since. */
@@ -53,6 +60,17 @@ export const limitRecords: RecordKind<{ readonly retryAt: number; readonly count
     retryAt: 0,
     count: 0,
   });
+
+interface BarredImages {
+  readonly digests: readonly string[];
+}
+
+/** Keyed by `STACK/SERVICE`, from a service's removal until it is created again. */
+export const barredRecords: RecordKind<BarredImages> = defineRecordKind<BarredImages>(
+  resourceKinds.barredImages,
+  "The images that have failed in removed services",
+  { digests: [] },
+);
 
 export function findWatch(view: ReadView, serviceId: string): ImageWatch {
   return findRecord(view, watchRecords, serviceId) ?? { ...noWatch, checks: [] };
@@ -110,6 +128,35 @@ export function barDroppedImages(
   if (!isChecked && !wasAutomatic && !isAutomatic) return;
   const barred = remember(listBarred(tx, service), dropped);
   if (barred.length > 0) changeWatch(tx, service.id, { barred });
+}
+
+/** Call this before a removal, which takes the service's history with it. */
+export function keepBarred(tx: WriteTransaction, service: Service): void {
+  const { previousSpec, spec, updateStatus } = service;
+  const { outcome } = describeCurrent(service, undefined);
+  // An automatic update bars its own digests in advance.
+  const worked = outcome === "deployed" ? listServiceImages(spec).map(({ digest }) => digest) : [];
+  const hasFailed = outcome === "failed" && updateStatus?.state === "PAUSED";
+  const failed = hasFailed && previousSpec ? listDropped(spec, previousSpec) : [];
+  const digests = remember(listBarred(tx, service), failed).filter((it) => !worked.includes(it));
+  if (digests.length === 0) return;
+  const newestFirst = findResources(tx, barredRecords, "").toSorted(
+    (left, right) => right.meta.version.index - left.meta.version.index,
+  );
+  for (const { id } of newestFirst.slice(removedServicesMax - 1)) tx.remove("resource", id);
+  putRecord(tx, barredRecords, toBarredKey(service), { digests });
+}
+
+export function inheritBarred(tx: WriteTransaction, service: Service): void {
+  const kept = findRecord(tx, barredRecords, toBarredKey(service));
+  if (kept === undefined) return;
+  changeWatch(tx, service.id, { barred: kept.digests });
+  removeRecord(tx, barredRecords, toBarredKey(service));
+}
+
+/** Another stack's service of the same name may have another owner. */
+function toBarredKey(service: Service): string {
+  return `${stackOf(service) ?? ""}/${service.spec.annotations.name}`;
 }
 
 function listDropped(spec: ServiceSpec, next: ServiceSpec): readonly string[] {

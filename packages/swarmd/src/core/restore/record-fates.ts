@@ -84,6 +84,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   recovery: kept,
   image: kept,
   imageTag: kept,
+  barredImages: kept,
   imageWatch: kept,
   registryLimit: kept,
   acme: kept,
