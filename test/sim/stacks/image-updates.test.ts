@@ -5,9 +5,11 @@
 import { env } from "node:process";
 import { describe, expect, test } from "vitest";
 import type { Service } from "../../../packages/proto/gen/types.ts";
+import { newRestore, restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { withLoadingImages } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { watchRecords } from "../../../packages/swarmd/src/core/records/image-watch.ts";
-import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
+import { listRecords, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
 import { digestOf, ImageWorld, type Observer, type Quality } from "./image-world.ts";
 import { callAs, type MoreApis } from "./user-calls.ts";
@@ -397,7 +399,7 @@ test("the notices of an automatic update say what has happened to the data", asy
     An automatic update of service saved to a newer db:1 has started
     An automatic update of service saved to a newer db:1 has failed
       the update is paused until you decide; the newer image may have changed the data in /data, and a backup was made first
-      run 'swarmctl task why saved'; if the previous image cannot read the data, restore that backup, which 'swarmctl backup ls saved' lists
+      run 'swarmctl task why saved'; if the previous image cannot read the data, roll back and then run 'swarmctl backup restore saved --id id' for the data of 2026-01-01T00:11:25Z
     An automatic update of service web to a newer db:1 has started
     An automatic update of service web to a newer db:1 has failed
       the service returns to its previous image, and the newer one is not tried again
@@ -420,6 +422,28 @@ test("a failure without checks writes no record, and a later label does not retr
   await world.pass(6 * minuteMs);
   expect(await world.ctl("service history web")).not.toContain("automatic update");
   expect(digestOf(world.service("web"))).toBe(first);
+});
+
+test.each([
+  ["is rolled back", "service rollback shop_web"],
+  ["stays paused", "service ls"],
+])("a digest whose update %s stays barred after the stack's removal", async (_, line) => {
+  const world = await createWorld();
+  const files = stack(`{ image: "app:1", ${auto} }`);
+  await world.ctl(deploy, files);
+  const good = world.push("app:1");
+  await world.pass(6 * minuteMs);
+  const bad = world.push("app:1", "crashing");
+  await world.pass(6 * minuteMs);
+  await world.ctl(line);
+  await world.ctl("stack rm shop");
+  world.tags.set("app:1", good);
+  await world.ctl(deploy, files);
+  world.tags.set("app:1", bad);
+  world.notices.length = 0;
+  await world.pass(6 * minuteMs);
+  expect([digestOf(world.service("shop_web")), world.notices]).toEqual([good, []]);
+  expect(await world.ctl("image outdated")).toContain("has already failed");
 });
 
 const logins = {
@@ -460,4 +484,52 @@ test("a deployer checks the images of its own stacks only", async () => {
     );
   await check("shop_web");
   await expect(check("shop_web", "other")).rejects.toMatchObject({ status: "PERMISSION_DENIED" });
+});
+
+async function updateAutomatically(flags: string, quality: "good" | "crashing") {
+  const world = new ImageWorld();
+  const first = world.push("db:1");
+  await world.ctl("cluster update --check-images 5m");
+  await world.ctl(`service create --name db --auto-update ${flags} db:1`);
+  const second = world.push("db:1", quality);
+  await world.pass(9 * minuteMs);
+  return { first, second, world };
+}
+
+test.each([
+  ["crashing", "first"],
+  ["good", "second"],
+] as const)("after a %s update, the %s image verifies the backup", async (quality, which) => {
+  const { world, ...digests } = await updateAutomatically(
+    `--volume data:/data ${backedUp}`,
+    quality,
+  );
+  const { from } = world.backups.find(({ name }) => name === "db");
+  const { task } = withLoadingImages(world.view, world.service("db"), from, world.swarm.now);
+  expect(task.container.image).toBe(`db:1@${digests[which]}`);
+});
+
+test("a failed update names its backup, and a restore that fails on it names the rollback", async () => {
+  const { world } = await updateAutomatically(`--volume data:/data ${backedUp}`, "crashing");
+  expect(await world.ctl("status", {}, 1)).toMatch(
+    /service rollback db'.*roll back and then run 'swarmctl backup restore db --id id'/s,
+  );
+  const serviceId = world.service("db").id;
+  const restore = { ...newRestore, id: "r", serviceId, phase: "failed", error: "it crashed" };
+  world.swarm.batch((it) => it.update((tx) => putRecord(tx, restoreRecords, "db", restore)));
+  world.swarm.settle();
+  world.moreHandlers = {
+    ListBackups: () => ({ backups: [{ id: "id", service: "db", timeMs: world.swarm.now }] }),
+    RestoreBackup: () => ({ restoreId: "r" }),
+  };
+  expect(await world.ctl("backup restore db", {}, 1)).toMatch(
+    /run 'swarmctl service rollback db', and then run the\s+command again/,
+  );
+});
+
+test("an automatic update that waits at its canary is notified once", async () => {
+  const { world } = await updateAutomatically("--replicas 2 --update-canary 1", "good");
+  expect(world.notices.filter(({ image }) => image?.state === "held")).toMatchObject([
+    { reasons: [{ action: { kind: "promote", name: "db" } }] },
+  ]);
 });

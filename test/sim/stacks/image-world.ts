@@ -43,6 +43,7 @@ export class ImageWorld extends Swarm {
   readonly notices: Notice[] = [];
   readonly backups: { readonly name: string; readonly from: number; readonly to: number }[] = [];
   observer: Observer | undefined;
+  moreHandlers: Handlers = {};
   isRegistryDown = false;
   areBackupsFailing = false;
   /** Until this time, the registry answers with status 429. */
@@ -134,6 +135,7 @@ export class ImageWorld extends Swarm {
     const { signal } = new AbortController();
     return {
       ...handlers,
+      ...this.moreHandlers,
       // The client awaits what a handler returns.
       CheckImages: (request) => this.#api.check(request, signal, localPrincipal) as object,
       ResolveImage: ({ image }) => ({

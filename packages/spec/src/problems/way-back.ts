@@ -3,6 +3,8 @@
 import type { Mount, Service } from "@swarmkit/proto/types";
 import { nameRisk } from "../admission/risks.ts";
 import { nameMount, toContainerPath } from "../backups/data-mounts.ts";
+import { formatBackupTime } from "../backups/problems.ts";
+import { statusRecords } from "../backups/records.ts";
 import { listStackRevisions } from "../deployments/records.ts";
 import { isEqual } from "../equal.ts";
 import { protectsData } from "../local-data/protection.ts";
@@ -13,10 +15,11 @@ import { findHoldReason } from "../releases/holds.ts";
 import { parseImageUses, type StackRecord } from "../releases/stack-revisions.ts";
 import { hasSafeUpdates, listWrites } from "../releases/update-rules.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findCluster, type SwarmState } from "../swarm-state.ts";
+import { findCluster, findRecord, type SwarmState } from "../swarm-state.ts";
 import { isTaskDirty } from "../task-dirty.ts";
 import { type Action, advise, type Remedy } from "../text/action.ts";
 import { nameSome, serviceName } from "../text/names.ts";
+import { toMs } from "../text/time.ts";
 import { isUpdatePaused } from "../update-state.ts";
 
 export interface Release {
@@ -35,6 +38,8 @@ export interface WayBack {
   readonly data?: readonly string[];
   /** The risk that the action must accept. */
   readonly risk?: string | undefined;
+  /** How to get the data back after the action, if the service has a backup. */
+  readonly restore?: string | undefined;
 }
 
 /** Prefers the whole stack, unless that would give the data of a service that has not failed to an earlier image. */
@@ -65,25 +70,26 @@ export function chooseWayBack(state: SwarmState, release: Release): WayBack {
     ...(needsNumber && { revision: good.number }),
   };
   const [first] = downgrades;
-  if (first === undefined)
-    return { ...(service && isUpdatePaused(service) && own.data && { data: own.data }), action };
+  if (first === undefined) return { ...(service && isUpdatePaused(service) && own), action };
   const data = nameData(downgrades.map(({ mount }) => mount));
-  return { action, data, risk: nameDowngrade(state, first.one, first.mount) };
+  const risk = nameDowngrade(state, first.one, first.mount);
+  return { action, data, risk, ...adviseRestore(state, first.one) };
 }
 
 /** Returns undefined if there is no way back. `phrase` receives the command in quotes. */
 export function adviseWayBack(
-  { action, data = [], risk }: WayBack,
+  { action, data = [], restore, risk }: WayBack,
   phrase?: (command: string) => string,
 ): Remedy | undefined {
   if (action === undefined) return undefined;
   if (data.length === 0) return advise(action, phrase);
   const consent = risk === undefined ? "" : ` with ${formatShellLine(["--accept-risk", risk])}`;
+  const otherwise = restore === undefined ? "" : `, or roll back and then ${restore}`;
   // Without the action, no UI offers the rollback as one click.
   const { remedy } = advise(
     action,
     (run) =>
-      `decide whether the previous version can still read ${nameSome(data)}, which the new one may have changed: if so, run ${run}${consent}; if not, deploy a fix`,
+      `decide whether the previous version can still read ${nameSome(data)}, which the new one may have changed: if so, run ${run}${consent}; if not, deploy a fix${otherwise}`,
   );
   return { remedy };
 }
@@ -130,7 +136,25 @@ function chooseOwnWay(state: SwarmState, service: Service): WayBack {
     newest.length === 0 ? findHoldReason(service) === undefined : newest.some(mayHaveRun);
   // Undoing a failed rollback returns the data to the image that wrote it.
   const isDoubtful = kinds.has("downgrade") || (hasRun && !kinds.has("upgrade"));
-  return isDoubtful ? { action, data: nameData(writes) } : { action };
+  return isDoubtful
+    ? { action, data: nameData(writes), ...adviseRestore(state, service) }
+    : { action };
+}
+
+/** The swarm knows only a service's latest backup, which may already have the new version's data. */
+function adviseRestore(state: SwarmState, service: Service): Pick<WayBack, "restore"> {
+  const name = serviceName(service);
+  const { backupId = "", savedAt = 0 } = findRecord(state, statusRecords, name) ?? {};
+  if (backupId === "") return {};
+  const startedAt = toMs(service.updateStatus?.startedAt);
+  const quote = (...words: string[]): string =>
+    `'${formatShellLine(["swarmctl", "backup", ...words])}'`;
+  // A backup's time is rounded down to whole seconds.
+  const restore =
+    savedAt + 1000 <= startedAt
+      ? `run ${quote("restore", name, "--id", backupId)} for the data of ${formatBackupTime(savedAt)}`
+      : `restore a backup from before the update, which ${quote("ls", name)} lists`;
+  return { restore };
 }
 
 function isSameWork(left: Service["spec"], right: Service["spec"]): boolean {

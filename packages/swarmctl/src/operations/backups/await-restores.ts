@@ -12,8 +12,10 @@ import {
   type RestoreRecord,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { adviseRetry, formatRestoreCommand } from "@swarmkit/spec/text";
+import { describeCurrent } from "@swarmkit/spec/releases";
+import { adviseRetry, formatAction, formatRestoreCommand } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
+import { skipFailure } from "../../client/rpc-error.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { newestFirst } from "../../format/time.ts";
@@ -21,6 +23,7 @@ import type { CommandContext } from "../command/context.ts";
 import { findService } from "../find-object.ts";
 import { showLastLines } from "../last-log-lines.ts";
 import { awaitServices } from "../service/await-service.ts";
+import { loadWayBack } from "../service/load-way-back.ts";
 import { awaitBackupOfRestored, awaitJob, describeRunningJob } from "./await-jobs.ts";
 
 /** `restores` has the IDs by service name. One failure does not hide the results of the others. */
@@ -35,7 +38,10 @@ export async function awaitRestored(
     const restore = await awaitRestore(context, name, id);
     context.tell(formatNotes(name, restore.notes));
     if (restore.phase === "done") warnOfKeptData(context, name, restore);
-    else errors.push(toFailure(name, restore, await mayBeDrill(context)));
+    else
+      errors.push(
+        toFailure(name, restore, await mayBeDrill(context), await adviseRollback(context, restore)),
+      );
     if (hasNotStayedUp(restore)) await showFailedTask(context, restore.serviceId);
     ids.add(restore.serviceId);
   }
@@ -112,7 +118,28 @@ function mayBeDrill({ client }: CommandContext): Promise<boolean> {
   );
 }
 
-function toFailure(name: string, restore: RestoreRecord, isDrill: boolean): CliError {
+/** A restore uses the service's present version. It is not refused, because a newer database can often load a dump. */
+async function adviseRollback(
+  context: CommandContext,
+  { serviceId }: RestoreRecord,
+): Promise<string | undefined> {
+  const { service } =
+    (await context.client.call("GetService", { serviceId }).catch(skipFailure)) ?? {};
+  if (service === undefined || describeCurrent(service, undefined).outcome !== "failed")
+    return undefined;
+  const { action } = await loadWayBack(context, { service });
+  return (
+    action &&
+    `the service still has the version whose update has failed, so run '${formatAction(action)}'`
+  );
+}
+
+function toFailure(
+  name: string,
+  restore: RestoreRecord,
+  isDrill: boolean,
+  rollback: string | undefined,
+): CliError {
   if (restore.phase === "unknown")
     return new CliError("failed", {
       what: `cannot follow the restore of ${name}`,
@@ -125,11 +152,14 @@ function toFailure(name: string, restore: RestoreRecord, isDrill: boolean): CliE
     return cannotRestore(
       name,
       restore.error,
-      "correct the service's settings, restore another backup with --id, or put the previous data back with 'swarmctl volume revert'",
+      rollback ??
+        "correct the service's settings, restore another backup with --id, or put the previous data back with 'swarmctl volume revert'",
     );
+  const retry = (next: string): string =>
+    rollback ? `${rollback}, and then ${next}` : adviseRetry(restore.error, next);
   const remedy = restore.isIncomplete
-    ? `the service stays stopped; ${adviseRetry(restore.error, `run '${formatRestoreCommand(name, restore)}'`)}; ${offerCancel(name, isDrill)}`
-    : `its data is unchanged${restore.openRisks.length > 0 ? "" : `; ${adviseRetry(restore.error, "run the command again")}`}`;
+    ? `the service stays stopped; ${retry(`run '${formatRestoreCommand(name, restore)}'`)}; ${offerCancel(name, isDrill)}`
+    : `its data is unchanged${restore.openRisks.length > 0 ? "" : `; ${retry("run the command again")}`}`;
   return cannotRestore(name, restore.error, remedy);
 }
 

@@ -32,6 +32,7 @@ import { type BackupOutcome, findServiceOfKey, findStatus } from "./backup-statu
 import { checkWriter } from "./lineage.ts";
 import { findKit, findRepository } from "./repository.ts";
 import { listSavedPaths } from "./saved-data.ts";
+import { withLoadingImages } from "./verify-loader.ts";
 
 const hourMs: Millis = 3_600_000;
 const dayMs: Millis = 24 * hourMs;
@@ -93,7 +94,10 @@ export function syncVerifications(store: Batch, wallNow: Millis): void {
     const service = findServiceOfKey(store, key);
     let record = findVerification(store, key);
     const digest = service
-      ? digestRecipe(service.spec, listSavedPaths(store, service, 1))
+      ? digestRecipe(
+          withLoadingImages(store, service, savedAt, wallNow),
+          listSavedPaths(store, service, 1),
+        )
       : record.digest;
     if (record === newVerification && savedAt > 0) {
       // After an upgrade or a recovery, all services have unverified backups at once.

@@ -10,7 +10,7 @@ import {
 import { isDataPath } from "@swarmkit/spec/directories";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
-import { listMembers, mapMembers } from "@swarmkit/spec/pods";
+import { findCounterpart, listMembers, mapMembers } from "@swarmkit/spec/pods";
 import {
   isPolicySet,
   listFeatures,
@@ -18,8 +18,10 @@ import {
   pullPolicy,
   usernsPolicy,
 } from "@swarmkit/spec/policies";
-import { ownerIdOf } from "@swarmkit/spec/releases";
+import { hasProvedItself, ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, succeed } from "../lib/outcome.ts";
+import type { Millis } from "../lib/time.ts";
+import { listRevisions } from "../records/image-watch.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -94,18 +96,54 @@ export function listWantedPaths(
     .filter((source) => !staged.some((it) => it.source === source));
 }
 
-/** `inertPaths` have no socket, pipe or device, which a read-only mount would not protect. */
+/**
+ * Returns the spec with the images that would load a backup of that time. Until an update has succeeded, those are the ones
+ * that wrote the backup, because a rollback precedes its restore. After that, a restore uses the newer ones.
+ */
+export function withLoadingImages(
+  view: ReadView,
+  { id, spec }: Service,
+  savedAt: Millis,
+  now: Millis,
+): ServiceSpec {
+  const stored = view.get("service", id);
+  if (stored === undefined || hasProvedItself(view, stored, now)) return spec;
+  const revisions = listRevisions(view, id);
+  const count = 1 + revisions.findIndex(({ nextAt }) => nextAt > savedAt);
+  const writer = revisions.slice(0, count).findLast(({ outcome }) => outcome === "deployed");
+  const task = mapMembers(spec.task, (member) => {
+    const { container } = member.spec;
+    const old = findCounterpart(member, writer?.spec?.task)?.container;
+    if (container === undefined || old === undefined) return member.spec;
+    const { [otherMarkers.signatures]: _, ...others } = container.labels;
+    const signatures = old.labels[otherMarkers.signatures];
+    const labels = { ...others, ...(signatures && { [otherMarkers.signatures]: signatures }) };
+    return { ...member.spec, container: { ...container, image: old.image, labels } };
+  });
+  return { ...spec, task };
+}
+
+interface Verifier extends Loader {
+  /** These have no socket, pipe or device, which a read-only mount would not protect. */
+  readonly inertPaths: readonly string[];
+  /** The time of the backup. */
+  readonly savedAt: Millis;
+}
+
 export function toVerifierSpec(
   view: ReadView,
   service: Service,
   target: Load,
-  { id, staged, inertPaths }: Loader & { readonly inertPaths: readonly string[] },
+  { id, inertPaths, now, savedAt, staged }: Verifier,
 ): ServiceSpec {
   const version = findVersionFor(view, service, { slot: target.slot, nodeId: "" });
   const rename = (source: string): string =>
     staged.find((it) => it.source === source)?.staging ?? source;
   const files = listFiles(view, version, target.slot);
-  const owner = { ...version, spec: withVolumes(version.spec, rename, files) };
+  const owner = {
+    ...version,
+    spec: withVolumes(withLoadingImages(view, version, savedAt, now), rename, files),
+  };
   const job = toLoaderSpec(owner, withNameSuffix(service, toSuffix(id)), target);
   const labels = { [serviceMarkers.runOf]: service.id, [networkModePolicy.label]: "none" };
   const spec = { ...job, annotations: { ...job.annotations, labels } };

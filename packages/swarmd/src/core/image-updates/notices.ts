@@ -4,7 +4,8 @@ import { backupPolicy } from "@swarmkit/spec/backups";
 import { listDataPaths, listTrackedImages, type ServiceImage } from "@swarmkit/spec/images";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { isPolicySet } from "@swarmkit/spec/policies";
-import { describeCurrent } from "@swarmkit/spec/releases";
+import { chooseWayBack } from "@swarmkit/spec/problems";
+import { describeCurrent, findHoldReason } from "@swarmkit/spec/releases";
 import { advise, formatAction, nameSome } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
@@ -91,12 +92,16 @@ function listUpdateNews(view: ReadView, service: Service): readonly News[] {
   if (cause !== automaticCause || spec === undefined) return [];
   const hasFailed = isRolledBack || current.outcome === "failed";
   const { name } = spec.annotations;
-  const reasons = hasFailed ? [explainFailure(spec, isRolledBack)] : explainRisk(spec);
+  const isHeld = findHoldReason(service) === "promotion";
+  const [state, what, reasons] = hasFailed
+    ? (["failed", "has failed", [explainFailure(view, service, spec, isRolledBack)]] as const)
+    : isHeld
+      ? (["held", "waits for your promotion", [explainHold(name)]] as const)
+      : (["updating", "has started", explainRisk(spec)] as const);
   return listTrackedImages(spec)
     .filter(({ digest }) => applied.includes(digest))
     .map(({ digest, tag }) => {
-      const title = `An automatic update of service ${name} to a newer ${tag} has ${hasFailed ? "failed" : "started"}`;
-      const state = hasFailed ? "failed" : "updating";
+      const title = `An automatic update of service ${name} to a newer ${tag} ${what}`;
       return toNews(service, { state, tag, digest }, title, reasons);
     });
 }
@@ -113,7 +118,17 @@ function explainRisk(spec: ServiceSpec): readonly Reason[] {
   ];
 }
 
-function explainFailure(spec: ServiceSpec, isRolledBack: boolean): Reason {
+function explainHold(name: string): Reason {
+  const why = "only its canaries run the newer image, and no later image is released meanwhile";
+  return { why, ...advise({ kind: "promote", name }, (run) => `check them, and then run ${run}`) };
+}
+
+function explainFailure(
+  view: ReadView,
+  service: Service,
+  spec: ServiceSpec,
+  isRolledBack: boolean,
+): Reason {
   const { name } = spec.annotations;
   const paths = listDataPaths(spec);
   const state = isRolledBack
@@ -124,11 +139,15 @@ function explainFailure(spec: ServiceSpec, isRolledBack: boolean): Reason {
   const why = `${state}; the newer image may have changed the data in ${nameSome(paths)}`;
   if (!isPolicySet(backupPolicy, spec))
     return { why: `${why}, and no backup was made first`, ...explain };
+  const { restore } = chooseWayBack(view, { service });
   const list = formatShellLine(["swarmctl", "backup", "ls", name]);
+  const back = restore
+    ? `roll back and then ${restore}`
+    : `restore that backup, which '${list}' lists`;
   return {
     why: `${why}, and a backup was made first`,
     ...explain,
-    remedy: `${explain.remedy}; if the previous image cannot read the data, restore that backup, which '${list}' lists`,
+    remedy: `${explain.remedy}; if the previous image cannot read the data, ${back}`,
   };
 }
 

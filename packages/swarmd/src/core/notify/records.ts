@@ -70,7 +70,7 @@ export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reaso
   readonly deployment?: Pick<StackRecord, "author" | "cause" | "message" | "number" | "outcome">;
   /** Set if the notice reports a newer image, and likewise never closes. */
   readonly image?: {
-    readonly state: "outdated" | "updating" | "failed" | "unknown";
+    readonly state: "outdated" | "updating" | "held" | "failed" | "unknown";
     readonly tag: string;
     readonly digest: string;
   };

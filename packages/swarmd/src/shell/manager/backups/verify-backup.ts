@@ -38,6 +38,7 @@ export class VerifyRun {
   readonly #abort: AbortController;
   readonly #loader: BackupLoader;
   #loaderId = "";
+  #savedAt: Millis = 0;
 
   constructor(context: JobContext, job: VerifyJob, abort: AbortController) {
     this.#context = context;
@@ -53,6 +54,7 @@ export class VerifyRun {
   async run(): Promise<BackupOutcome> {
     const { restic, store } = this.#context;
     const backup = await this.#findBackup();
+    this.#savedAt = backup.timeMs;
     const isSwarm = this.#job.key === swarmKey;
     const slots = isSwarm ? [] : unwrap(planVerification(store.view(), this.#service, backup));
     for (const target of slots) await this.#verifySlot(target);
@@ -146,7 +148,11 @@ export class VerifyRun {
           () => undefined,
         );
     signal.throwIfAborted();
-    const spec = toVerifierSpec(store.view(), this.#service, target, { ...loader, inertPaths });
+    const spec = toVerifierSpec(store.view(), this.#service, target, {
+      ...loader,
+      inertPaths,
+      savedAt: this.#savedAt,
+    });
     this.#loaderId = loader.id;
     await commit(this.#context, (tx) => createJob(tx, loader.id, spec, loader.now));
   }
