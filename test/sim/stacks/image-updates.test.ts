@@ -533,3 +533,28 @@ test("an automatic update that waits at its canary is notified once", async () =
     { reasons: [{ action: { kind: "promote", name: "db" } }] },
   ]);
 });
+
+test("image update follows depends_on, and asks a terminal before it touches data", async () => {
+  const world = new ImageWorld();
+  const [first] = ["app:1", "same:1"].map((tag) => world.push(tag));
+  const file = `
+volumes: { data: {} }
+services:
+  api: { image: "app:1", depends_on: [pool] }
+  pool: { image: "same:1", depends_on: [store] }
+  store: { image: "app:1", volumes: ["data:/data"] }`;
+  await world.ctl("stack deploy shop -c compose.yaml", { "compose.yaml": file });
+  await world.ctl("service update shop_store --backup @daily --backup-command dump");
+  world.push("app:1");
+  const declined = await world.run({ line: "image update --stack shop", answer: false });
+  expect(declined.stderr).toMatch(/data in \/data.*backup run shop_store'.*nothing was updated/s);
+  expect(["shop_api", "shop_store"].map((it) => digestOf(world.service(it)))).toEqual([
+    first,
+    first,
+  ]);
+  expect(await world.ctl("image update --all")).toMatch(
+    /may migrate.*shop_store: app.*shop_api: app/s,
+  );
+  world.push("app:1");
+  expect((await world.run({ line: "image update --all --yes", answer: false })).exitCode).toBe(0);
+});

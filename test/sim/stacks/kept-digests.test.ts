@@ -91,7 +91,11 @@ test.each([
 });
 
 test.each([
-  ["up", "", /^Note: services.db keeps db:latest@1a+, although the tag has moved; .*always/m],
+  [
+    "up",
+    "",
+    /^Note: services.db keeps db:latest@1a+, although the tag has moved; .*image update shop_db'$/m,
+  ],
   ["collecting", "", /^Warning: .*the registry has deleted it/m],
   ["up", " --no-resolve-image", /^Note: services.db keeps the db that each node has/m],
 ] as const)("a plan names the image that it keeps (%s%s)", async (registry, flags, text) => {
@@ -102,6 +106,12 @@ test.each([
     expect(stdout).toContain("is up to date");
     expect(stderr).toMatch(text);
   }
+});
+
+test.each(["never", "changed"])("--resolve-image %s ignores how a tag is spelled", async (when) => {
+  const world = await start();
+  await world.ctl(`${deploy} --resolve-image ${when}`, { db: { image: "db:latest" } });
+  expect(world.imageOf()).toBe(`db:latest@${toDigest(1)}`);
 });
 
 test("a plan warns when it pins a service that has no digest", async () => {

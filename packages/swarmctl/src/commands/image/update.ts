@@ -1,24 +1,29 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import { withNewerImages } from "@swarmkit/spec/images";
+import { backupPolicy } from "@swarmkit/spec/backups";
+import { listDataPaths, withNewerImages } from "@swarmkit/spec/images";
+import { isPolicySet } from "@swarmkit/spec/policies";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
-import { toPrintable } from "@swarmkit/spec/text";
+import { dependenciesOf } from "@swarmkit/spec/stack";
+import { formatAction, toPrintable } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { formatPinnedImage, shortenDigest } from "../../format/images.ts";
-import { nameSome } from "../../format/names.ts";
+import { nameSome, serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { type CheckedService, checkImages } from "../../operations/images/check-images.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
+import { sortByDependencies } from "../../stack/plan/service-order.ts";
 
 interface Flags extends DryRunFlags, MessageFlag, WaitFlags {
   readonly all: boolean;
   readonly stack: string;
+  readonly yes: boolean;
 }
 
 export const imageUpdate: AnyCommand = defineCommand<Flags>({
@@ -31,6 +36,7 @@ export const imageUpdate: AnyCommand = defineCommand<Flags>({
   flags: {
     all: { kind: "switch", short: "a", summary: "update all outdated services" },
     stack: textFlag("name", "update the outdated services of this stack"),
+    yes: { kind: "switch", short: "y", summary: "do not ask before updating services with data" },
     ...messageFlag,
     ...dryRunFlags,
     ...waitFlags,
@@ -46,11 +52,13 @@ export const imageUpdate: AnyCommand = defineCommand<Flags>({
     const isDry = isDryRun(flags);
     const checked = await checkImages(context, { names, stack: flags.stack }, true);
     const failed = checked.filter((it) => tellUnchecked(context, it, isNamed));
-    const outdated = checked
+    const outdated = inDeploymentOrder(checked)
       .filter(({ images }) => images.some(({ state }) => state === "outdated"))
       .filter((it) => isNamed || isRoutine(context, it));
     if (outdated.length + failed.length === 0 && flags.quiet !== true)
       context.tell("There is nothing to update\n");
+    for (const one of outdated) tellRisks(context, one);
+    if (!isDry && !isNamed && flags.yes !== true) await confirmData(context, outdated);
     if (isDry && outdated.length > 0)
       await showTaskPlan(
         context,
@@ -76,6 +84,49 @@ export const imageUpdate: AnyCommand = defineCommand<Flags>({
     });
   },
 });
+
+/** Includes the services that are up to date, because a chain of dependencies can lead through them. */
+function inDeploymentOrder(checked: readonly CheckedService[]): readonly CheckedService[] {
+  return sortByDependencies(
+    checked.map((it) => ({
+      ...it,
+      name: serviceName(it.service),
+      dependencies: dependenciesOf(it.service.spec),
+    })),
+  );
+}
+
+function tellRisks(context: CommandContext, { images, service }: CheckedService): void {
+  const name = serviceName(service);
+  const warn = (text: string): void =>
+    context.tell(`Warning: ${toPrintable(`${name}: ${text}`)}\n`);
+  for (const { reason, state } of images) if (state === "outdated" && reason !== "") warn(reason);
+  const paths = listDataPaths(service.spec);
+  if (paths.length === 0) return;
+  const backup = isPolicySet(backupPolicy, service.spec)
+    ? `to back it up first, run '${formatAction({ kind: "back-up", name })}'`
+    : "it has no backup schedule";
+  warn(
+    `the newer image may migrate the data in ${nameSome(paths)}, which a rollback does not undo; ${backup}`,
+  );
+}
+
+/** Asks before the first update, so that declining leaves no stack half updated. Scripts are not asked. */
+async function confirmData(
+  { confirm }: CommandContext,
+  outdated: readonly CheckedService[],
+): Promise<void> {
+  const names = outdated
+    .filter(({ service }) => listDataPaths(service.spec).length > 0)
+    .map(({ service }) => toPrintable(serviceName(service)));
+  if (names.length === 0 || confirm === undefined) return;
+  if (await confirm(`Update ${names.join(", ")}?`)) return;
+  throw new CliError("failed", {
+    what: "nothing was updated",
+    why: "you did not confirm",
+    remedy: "name the services to update, or use --yes",
+  });
+}
 
 function toChange({ images }: CheckedService): (spec: ServiceSpec) => ServiceSpec {
   const outdated = images.filter(({ state }) => state === "outdated");

@@ -1,7 +1,7 @@
 // Resolves the image and registry credentials of each service in a stack.
 
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { defaultPlacement } from "@swarmkit/spec";
+import { defaultPlacement, isSameTag } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { autoUpdatePolicy, isPushedImage, repositoryOf } from "@swarmkit/spec/images";
 import { pullPolicy, readPolicy } from "@swarmkit/spec/policies";
@@ -99,7 +99,7 @@ async function findImage(
   const { spec, isAlwaysPulled, refreshAfterMs } = part;
   const name = spec.task?.container?.image ?? "";
   const known = service?.spec;
-  const isSame = known?.annotations.labels[imageLabel] === name;
+  const isSame = isSameName(known?.annotations.labels[imageLabel], name);
   // A period in the file is more specific than the default of resolving every time.
   const isEveryTime = when === "always" && !Number.isFinite(refreshAfterMs);
   const isWanted = isEveryTime || (when !== "never" && !isSame);
@@ -109,7 +109,7 @@ async function findImage(
   const isLookedUp = !isLocal && (isAlwaysPulled || isWanted || isStale);
   const keeps = isSame && !isLookedUp;
   // An image without a digest may have been pushed to the swarm since the last deployment.
-  const mayBePushed = when === "never" && known?.task.container?.image === name;
+  const mayBePushed = when === "never" && isSameName(known?.task.container?.image, name);
   const values = {
     ...(keeps && !mayBePushed ? {} : { image: name }),
     stack: spec.annotations?.labels?.[stackLabel],
@@ -126,9 +126,16 @@ async function findImage(
   const held = isEveryTime && !isAlwaysPulled && !isLocal ? kept.get(part.name) : undefined;
   const change = await (held === undefined ? find({}) : keepImage(part, held, known, find));
   context.tell(change.warning);
-  const isUnchanged = keeps || (held !== undefined && held === known?.task.container?.image);
+  const isUnchanged = keeps || (held !== undefined && held.image === known?.task.container?.image);
   return withOwnPlatforms((wanted) =>
     withKnownLabel(change.apply(withKnown(wanted, known, isUnchanged)), known),
+  );
+}
+
+/** Another spelling of a tag, such as `db:latest` for `db`, is no edit. Adding or removing a digest is one. */
+function isSameName(old: string | undefined, name: string): boolean {
+  return (
+    old === name || (old !== undefined && !`${old}${name}`.includes("@") && isSameTag(old, name))
   );
 }
 

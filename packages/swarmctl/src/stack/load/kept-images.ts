@@ -7,6 +7,7 @@ import { keepDigestRow, readSetting } from "@swarmkit/spec/defaults";
 import { findKeptImage, isPushedImage, toRemovedImages } from "@swarmkit/spec/images";
 import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { listParts } from "@swarmkit/spec/pods";
+import { formatAction } from "@swarmkit/spec/text";
 import { ignoring } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -14,7 +15,13 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { ImageChange, ImageValues } from "../../operations/service/find-image-change.ts";
 
 /** By the name of a service or of a pod's part, the image to run in place of the tag in the file. */
-export type KeptImages = ReadonlyMap<string, string>;
+export type KeptImages = ReadonlyMap<string, KeptImage>;
+
+interface KeptImage {
+  readonly image: string;
+  /** The service that runs it. */
+  readonly owner: string;
+}
 
 /** `present` is unfolded. */
 export async function findKeptImages(
@@ -28,19 +35,21 @@ export async function findKeptImages(
       const labels = (spec.annotations?.labels ?? {}) as Record<string, string>;
       return readSetting(keepDigestRow, { annotations: { labels } }, cluster);
     })
-    .flatMap(listParts)
-    .map(({ service }) => service);
+    .flatMap((it) => listParts(it).map(({ service }) => ({ ...service, owner: it.name })));
   const hasNew = parts.some(({ name }) => !present.has(name));
   const removed = hasNew ? await loadRemovedImages(context, stack.name) : new Map<string, string>();
   return new Map(
-    parts.flatMap(({ name, spec }) => {
+    parts.flatMap(({ name, owner, spec }) => {
       const image = findKeptImage(name, imageOf(spec), { present, removed });
-      return image === undefined ? [] : [[name, image] as const];
+      return image === undefined ? [] : [[name, { image, owner }] as const];
     }),
   );
 }
 
-async function loadRemovedImages({ client }: CommandContext, stack: string): Promise<KeptImages> {
+async function loadRemovedImages(
+  { client }: CommandContext,
+  stack: string,
+): Promise<ReadonlyMap<string, string>> {
   const records = await listRecords(client, unmountedRecords, { fields: { stack } }).catch(
     ignoring("UNIMPLEMENTED"),
   );
@@ -50,7 +59,7 @@ async function loadRemovedImages({ client }: CommandContext, stack: string): Pro
 /** Looks the tag up only to tell the user what the service is missing, because "up to date" would mislead. */
 export async function keepImage(
   { key, spec }: StackService,
-  image: string,
+  { image, owner }: KeptImage,
   known: ServiceSpec | undefined,
   find: (values: Partial<ImageValues>) => Promise<ImageChange>,
 ): Promise<ImageChange> {
@@ -69,7 +78,10 @@ export async function keepImage(
     ? `keeps ${formatPinnedImage(image)}, although the tag has moved`
     : `keeps the ${image} that each node has, without a digest`;
   const risk = isGone ? "; the registry has deleted it, so only nodes that have it can run it" : "";
-  const remedy = `to update to the registry's ${imageOf(spec)}, deploy with --resolve-image always, which updates every service, or set pull_policy: always`;
+  const how = isPinned
+    ? `run '${formatAction({ kind: "update-image", name: owner })}'`
+    : "deploy it once with pull_policy: always";
+  const remedy = `to update to the registry's ${imageOf(spec)}, ${how}`;
   const text = toPrintable(`services.${key} ${state}${risk}; ${remedy}`);
   return { ...kept, warning: `${kept.warning}${isGone ? "Warning" : "Note"}: ${text}\n` };
 }
