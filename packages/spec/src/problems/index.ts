@@ -28,7 +28,6 @@ export {
   describeLoop,
   type Failures,
   findFailures,
-  findRemedy,
   shortenPortError,
   suggestSetting,
 } from "./explain-failure.ts";

@@ -2,14 +2,14 @@
 import type { Service } from "@swarmkit/proto/types";
 import { inForce } from "@swarmkit/spec/in-force";
 import { dependenciesOf } from "@swarmkit/spec/stack";
-import type { ReadView } from "../store/types.ts";
+import type { SwarmState } from "@swarmkit/spec/swarm-state";
 
 export class DependencyGraph {
-  readonly #view: ReadView;
+  readonly #view: SwarmState;
   /** Services from which no cycle is reachable. Without this, each service of a chain would walk the rest of it. */
   readonly #acyclicIds = new Set<string>();
 
-  constructor(view: ReadView) {
+  constructor(view: SwarmState) {
     this.#view = view;
   }
 
