@@ -164,7 +164,7 @@ test("a stack from before the switch gets safe updates at its next deployment, a
 test("the plan names the services without a health check", async () => {
   const swarm = await startSafe();
   expect(await swarm.ctl("stack deploy", stack(""))).toContain(
-    "no healthcheck in the files for web. Only",
+    "no healthcheck in the files for web. Unless the image has one",
   );
   expect(await swarm.ctl("stack deploy", stack(""))).not.toContain("healthcheck");
 });

@@ -22,5 +22,5 @@ export function describeUnchecked(
     })
     .map(({ wanted }) => wanted.key);
   if (names.length === 0) return "";
-  return `Note: no healthcheck in the files for ${toPrintable(names.join(", "))}. Only a health check catches a release that keeps running but returns errors or hangs\n`;
+  return `Note: no healthcheck in the files for ${toPrintable(names.join(", "))}. Unless the image has one, nothing catches a release that keeps running but returns errors or hangs\n`;
 }
