@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { DeepPartial, Task, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { leaseExpiredError } from "../../packages/spec/src/fencing.ts";
 import { hostFaultsOf, isHostFailure } from "../../packages/spec/src/fitness/index.ts";
+import { taskMarkers } from "../../packages/spec/src/labels.ts";
 import { joinMembers, listMembers } from "../../packages/spec/src/pods/index.ts";
 import { stopAfterPolicy } from "../../packages/spec/src/policies/index.ts";
 import { systemClock as clock } from "../../packages/swarmd/src/shell/base/clock.ts";
@@ -54,6 +55,7 @@ describe.runIf(hasGoEngine("node faults"))("a node", () => {
   test("keeps its tasks when an engine with live-restore crashes", testLiveRestore);
   test("is unfit if its runtime is broken, but not if a service is", testRuntime);
   test("fences its tasks without swarmd and the engine", testFencing);
+  test("lets a task that outlasts the default start period go on starting", testOvertime);
   test("fails the tasks on a hung mount, and runs the others", testHungMount);
   test("runs tasks while its state directory hangs or is read-only", testDisk);
   test("follows its tasks while the engine's disk hangs", testEngineDisk);
@@ -117,6 +119,51 @@ async function testHung(program: string): Promise<void> {
   await run("next");
   expect(readIfThere(at("late"))).toBe("");
   expect(manager.statuses.get("kept")).toMatchObject({ state: "RUNNING", message: "started" });
+}
+
+async function testOvertime(): Promise<void> {
+  await open();
+  const healthcheck = {
+    test: ["CMD-SHELL", "test -e /out/up || { echo migrating; exit 1; }"],
+    interval: { nanos: 2e8 },
+    retries: 1,
+  };
+  const checked = { container: { healthcheck } };
+  const start = (id: string, spec: DeepPartial<TaskSpec>, overtimeMs = 600_000) => {
+    const task = build(id, spec);
+    const labels = { [taskMarkers.startPeriod]: "1", [taskMarkers.overtime]: String(overtimeMs) };
+    manager.assign({ ...task, annotations: { ...task.annotations, labels } });
+  };
+  const [[main], [side]] = [
+    listMembers(build("pod", {}).spec),
+    listMembers(build("side", checked).spec),
+  ];
+  const members = [
+    { ...main, name: "app" },
+    { ...side, name: "side", kind: "SIDECAR" },
+  ] as const;
+  start("slow", checked);
+  start("pod", joinMembers(members));
+  start("broken", checked, 1);
+  start("stated", { container: { healthcheck: { ...healthcheck, startPeriod: { nanos: 1e6 } } } });
+  const err = "unhealthy container: migrating";
+  for (const id of ["broken", "stated"]) {
+    expect(await manager.reported(id, "FAILED")).toMatchObject({ message: "starting", err });
+    expect(findPids(id)).toEqual([]);
+  }
+  await Promise.all(["slow", "pod"].map(untilUnrouted));
+  await stopAgent();
+  await startAgent();
+  expect(manager.statuses.get("slow")).toMatchObject({ state: "STARTING", err });
+  expect(manager.statuses.get("pod")).toMatchObject({
+    state: "STARTING",
+    err: `sidecar side: ${err}`,
+  });
+  sh("touch up");
+  for (const id of ["slow", "pod"]) {
+    expect(await manager.reported(id, "RUNNING")).toMatchObject({ state: "RUNNING", err: "" });
+    expect(readIfThere(at(id))).toBe("started\n");
+  }
 }
 
 async function testFencing(): Promise<void> {

@@ -1,7 +1,7 @@
 // Checks that the process executor applies or rejects every container spec field. test/README.md maps the
 // fields to these tests, and a tidy test checks that list.
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -151,6 +151,22 @@ test("the leader's start period outlasts a slow start, but not a check that neve
   const dir = mkdtempSync(join(tmpdir(), "healthcheck-"));
   await start(`test -e ${dir}/up || { touch ${dir}/up; false; }`, 60_000);
   await expect(start("false", 200)).rejects.toThrow("unhealthy process");
+  rmSync(dir, { recursive: true });
+});
+
+test("a process with overtime is reported once, and goes on starting", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "healthcheck-"));
+  const check = `echo >> checks; test $(wc -l < checks) -gt 4 || { echo migrating; false; }`;
+  const healthcheck = { test: ["CMD-SHELL", check], interval: { nanos: 5e7 }, retries: 1 };
+  const labels = { "swarmkit.ts.start-period-ms": "1", "swarmkit.ts.overtime-ms": "60000" };
+  const container = { command: ["sleep", "1000"], dir, healthcheck };
+  const controller = host.controller(host.task({ container }, { annotations: { labels } }));
+  await controller.prepare(unaborted);
+  await expect(controller.start(unaborted)).rejects.toThrow("unhealthy process: migrating");
+  await controller.start(unaborted, true);
+  await controller.shutdown(unaborted);
+  expect(await controller.wait(unaborted)).toEqual({ exitCode: 143 });
+  expect(readFileSync(join(dir, "checks"), "utf8")).toBe("\n".repeat(5));
   rmSync(dir, { recursive: true });
 });
 

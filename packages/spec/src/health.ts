@@ -1,5 +1,6 @@
 // Whether a running task passes its health check. SwarmKit has no task state for this, so the status message tells.
 import type { Task, TaskStatus } from "@swarmkit/proto/types";
+import { readLabel, taskMarkers } from "./labels.ts";
 import { healthActionPolicy, healthRestartAfterPolicy } from "./policies/container-policies.ts";
 import { readTaskPolicy } from "./policies/task-policies.ts";
 import { wireTexts } from "./text/wire-texts.ts";
@@ -18,6 +19,16 @@ export function wasRestartedByNode({ err, message }: TaskStatus): boolean {
 /** An unhealthy task receives no new connections. It is being stopped, unless it `isUnrouted`. */
 export function isUnhealthy({ message, state }: TaskStatus): boolean {
   return state === "RUNNING" && message === unhealthyMessage;
+}
+
+/** Whether the task has used up its start period without passing its health check, and goes on starting. */
+export function isInOvertime({ message, state }: TaskStatus): boolean {
+  return state === "STARTING" && message === unhealthyMessage;
+}
+
+/** Takes the labels of a task or its container. Zero if the first verdict of the health check ends the task. */
+export function overtimeMsMax(labels: Readonly<Record<string, string>>): number {
+  return Number(readLabel(labels, taskMarkers.overtime)) || 0;
 }
 
 /** Whether the task is running and not unhealthy. */

@@ -103,6 +103,8 @@ export const taskMarkers = {
   failedOn: "swarmkit.ts.failed-on",
   /** The start period for the task's health checks that have none. */
   startPeriod: "swarmkit.ts.start-period-ms",
+  /** How long the task may go on starting once a check with that start period has failed. */
+  overtime: "swarmkit.ts.overtime-ms",
   /** What the task must show before it counts as running, as JSON. */
   proof: "swarmkit.ts.proof",
   crashes: "swarmkit.ts.crashes",

@@ -72,11 +72,16 @@ export const healthGraceRow: DefaultsRow<number> = {
   safe: 3 * 60_000,
   effects: [
     {
-      safe: "A health check without a start period gives a new task 3 minutes to pass it",
+      safe: "A health check without a start period fails an update after 3 minutes, and stops a new task only an hour later",
       docker: "A health check without a start period counts failures from the start",
     },
   ],
 };
+
+/** A grace that the spec states is a limit. The default is a guess, so it must not interrupt a migration. */
+export function readOvertimeMs(spec: Labeled, cluster: ClusterSpec | undefined): number {
+  return usesSafeDefault(healthGracePolicy, spec, cluster) ? 60 * 60_000 : 0;
+}
 
 export const safeUpdatesRow: DefaultsRow<boolean> = {
   policy: safeUpdatesPolicy,
@@ -110,8 +115,11 @@ export function readSetting<T>(
   spec: Labeled,
   cluster: ClusterSpec | undefined,
 ): T {
-  const isStated = Boolean(readLabel(spec.annotations.labels, policy.label));
-  return hasSafeDefaults(cluster) && !isStated ? safe : readPolicy(policy, spec);
+  return usesSafeDefault(policy, spec, cluster) ? safe : readPolicy(policy, spec);
+}
+
+function usesSafeDefault(policy: Policy, spec: Labeled, cluster: ClusterSpec | undefined): boolean {
+  return hasSafeDefaults(cluster) && !readLabel(spec.annotations.labels, policy.label);
 }
 
 export function hasSafeDefaults(cluster: ClusterSpec | undefined): boolean {

@@ -17,6 +17,7 @@ export const wireTexts = {
     "^restarted without a manager after exit code {}, attempt {}",
   ) as WireText,
   startFailed: define("^starting container failed") as WireText,
+  startOverdue: define("it did not pass its health check in time") as WireText,
   imageMissing: define("No such image: {}") as WireText,
   addressHeld: define("^address {} is held for {}: {}") as WireText,
   keepalivedMissing: define("^keepalived is not installed") as WireText,

@@ -39,7 +39,7 @@ export type CallOutcome =
       readonly message: string;
       /** True if a retry may succeed. */
       readonly isRetryable: boolean;
-      /** Set only for `wait`: the task failed its health check or, after a host failure, its exit code is not known yet. */
+      /** Set only for `start` and `wait`: the task failed its health check or, after a host failure, its exit code is not known yet. */
       readonly isUnhealthy?: boolean;
       /** True if the task may have had a process. */
       readonly mayHaveRun?: boolean;

@@ -336,6 +336,46 @@ describe("dependencies", () => {
   });
 });
 
+describe("a task in overtime", () => {
+  const err = "unhealthy container: sick";
+  const failed = { state: "FAILED", message: "starting", err };
+  function outlastStartPeriod(): Play {
+    const annotations = { labels: { "swarmkit.ts.overtime-ms": "60000" } };
+    const play = new Play({ annotations, status: { state: "STARTING" } });
+    play.resume();
+    expect(play.machine.nextDeadline()).toBeUndefined();
+    expect(play.finish("start", { ...refused(err), isUnhealthy: true })).toBe("STARTING start");
+    return play;
+  }
+
+  test.each([1000, 60_000])("runs if its check passes after %i ms", (delayMs) => {
+    const play = outlastStartPeriod();
+    play.pass(delayMs);
+    expect(play.finish("start")).toBe("RUNNING wait");
+    expect(play.machine.task.status).toMatchObject({ message: "started", err: "" });
+    expect(play.machine.nextDeadline()).toBeUndefined();
+  });
+
+  test("fails at the limit, which outlasts a restart of swarmd and an absent engine", () => {
+    const play = new Play(outlastStartPeriod().machine.task);
+    expect(play.pass(40_000)).toBe("start");
+    expect(play.finish("start", unavailable)).toBe("");
+    expect(play.pass(19_999)).toBe("start");
+    expect(play.pass(1)).toBe("cancel");
+    expect(play.finish("start", { type: "cancelled" })).toBe("shutdown");
+    expect(play.finish("shutdown")).toBe("FAILED");
+    expect(play.machine.task.status).toMatchObject(failed);
+  });
+
+  test("keeps the check's output when a rollback stops it", () => {
+    const play = outlastStartPeriod();
+    expect(play.want("SHUTDOWN")).toBe("cancel");
+    expect(play.finish("start", { type: "cancelled" })).toBe("shutdown");
+    play.finish("shutdown");
+    expect(play.machine.task.status).toMatchObject(failed);
+  });
+});
+
 describe("an unhealthy task with the action unroute", () => {
   const unhealthy = { ...refused("unhealthy container: sick"), isUnhealthy: true };
   function unroute(limit: string): Play {

@@ -7,8 +7,10 @@ import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
 import { hostFailurePrefix, isHostFailure } from "@swarmkit/spec/fitness";
 import {
+  isInOvertime,
   isUnhealthy,
   isUnrouted,
+  overtimeMsMax,
   recoveredMessage,
   restartingError,
   unhealthyMessage,
@@ -64,7 +66,7 @@ export class TaskMachine {
   /** True if the controller has not yet received the latest spec. */
   #hasUpdate = false;
   #hasDrained = false;
-  /** When an unrouted task is stopped unless it has recovered. Infinite if there is no limit. */
+  /** When a task that is unrouted or in overtime is stopped unless its check has passed. Infinite if there is no limit. */
   #restartAt: Millis | undefined;
   /** True once the task has been unhealthy for too long. */
   #isOverdue = false;
@@ -113,9 +115,9 @@ export class TaskMachine {
   nextDeadline(): Millis | undefined {
     const activity = this.#activity;
     if (activity.name === "pausing" || activity.name === "draining") return activity.until;
-    const awaitsRecovery =
-      activity.name === "calling" && activity.call === "awaitRecovery" && !activity.isCancelled;
-    return awaitsRecovery && Number.isFinite(this.#restartAt) ? this.#restartAt : undefined;
+    if (activity.name !== "calling" || activity.isCancelled) return undefined;
+    const awaitsCheck = activity.call === "awaitRecovery" || activity.call === "start";
+    return awaitsCheck && Number.isFinite(this.#restartAt) ? this.#restartAt : undefined;
   }
 
   #onDeadline(): void {
@@ -130,6 +132,8 @@ export class TaskMachine {
   /** True if the task must stop and fail because of its health check. */
   get #failsHealthCheck(): boolean {
     if (this.#awaitsExitCode) return false;
+    // Whatever stops the task, the check's output must outlast it, because it explains a rollback.
+    if (isInOvertime(this.#task.status)) return this.#isOverdue || this.#mustEnd();
     return isUnhealthy(this.#task.status) && (this.#isOverdue || !isUnrouted(this.#task));
   }
 
@@ -140,8 +144,11 @@ export class TaskMachine {
 
   /** Derived from the stored status, so that the limit survives a restart of swarmd. */
   get #unhealthyUntil(): Millis {
-    const { timestamp } = this.#task.status;
-    return (timestamp === undefined ? 0 : fromTimestamp(timestamp)) + unhealthyMsMax(this.#task);
+    const { annotations, status } = this.#task;
+    const limitMs = isInOvertime(status)
+      ? overtimeMsMax(annotations.labels)
+      : unhealthyMsMax(this.#task);
+    return (status.timestamp === undefined ? 0 : fromTimestamp(status.timestamp)) + limitMs;
   }
 
   /** Ignores updates that change nothing or that move the desired state backward. */
@@ -179,8 +186,7 @@ export class TaskMachine {
   #onRestart(attempt: number, now: Millis): void {
     const exit = this.#task.status;
     this.#restart = { attempt, exit };
-    this.#restartAt = undefined;
-    this.#isOverdue = false;
+    this.#clearHealthDeadline();
     this.#stopCall = "shutdown";
     const err = restartingError;
     this.#setStatus({ ...exit, state: "RUNNING", message: unhealthyMessage, err }, now);
@@ -222,7 +228,8 @@ export class TaskMachine {
     if (this.#activity.name !== "calling" || this.#activity.isCancelled) return;
     const { call } = this.#activity;
     if (call === "shutdown" || call === "terminate" || call === "remove") return;
-    if (["prepare", "start", "update"].includes(call) && !this.#mustEnd()) return;
+    if (["prepare", "start", "update"].includes(call) && !this.#mustEnd() && !this.#isOverdue)
+      return;
     this.#activity = { name: "calling", call, isCancelled: true };
     this.#effects.push({ type: "cancel" });
   }
@@ -308,6 +315,7 @@ export class TaskMachine {
 
   /** A task that has ended during its proof is never reported as running, but ends like one that was. */
   #onStarted(outcome: CallOutcome & { type: "done" }, now: Millis): void {
+    this.#clearHealthDeadline();
     if (outcome.exit === undefined) {
       const message = readProof(this.#task) === undefined ? "started" : provedMessage;
       this.#moveTo("RUNNING", { message, observed: outcome.observed }, now);
@@ -317,9 +325,13 @@ export class TaskMachine {
     this.#onDone("wait", outcome, now);
   }
 
-  #onRecovered(now: Millis): void {
+  #clearHealthDeadline(): void {
     this.#restartAt = undefined;
     this.#isOverdue = false;
+  }
+
+  #onRecovered(now: Millis): void {
+    this.#clearHealthDeadline();
     this.#setStatus({ ...this.#task.status, message: recoveredMessage, err: "" }, now);
   }
 
@@ -333,7 +345,7 @@ export class TaskMachine {
       // Preserve the error that explains why the task terminated or is being stopped.
       const { status } = this.#task;
       const isHeld = wireTexts.refusesStop(failure.message);
-      if (this.#hasEnded || (isUnhealthy(status) && !isHeld)) return;
+      if (this.#hasEnded || (status.message === unhealthyMessage && !isHeld)) return;
       this.#setStatus({ ...status, err: failure.message }, now);
     } else if (call === "shutdown") {
       this.#stopCall = "terminate";
@@ -409,6 +421,8 @@ export class TaskMachine {
         this.#moveTo("STARTING", { message: startingMessage }, now);
         return true;
       case "STARTING":
+        if (isInOvertime(this.#task.status))
+          this.#restartAt ??= Math.max(this.#unhealthyUntil, now + recoveryMsMin);
         return this.#askWithDependencies("start", now);
       case "RUNNING":
         if (isUnhealthy(this.#task.status) && !this.#awaitsExitCode) {
@@ -443,7 +457,8 @@ export class TaskMachine {
   #fail(message: string, observed: Observation | undefined, now: Millis): void {
     const { status } = this.#task;
     const state = compareTaskStates(status.state, "STARTING") < 0 ? "REJECTED" : "FAILED";
-    const phase = this.#awaitsExitCode ? "started" : status.message;
+    const before = isInOvertime(status) ? startingMessage : status.message;
+    const phase = this.#awaitsExitCode ? "started" : before;
     this.#moveTo(state, { message: phase, err: message, observed }, now);
   }
 

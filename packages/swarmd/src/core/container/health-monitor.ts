@@ -81,14 +81,18 @@ export interface ImageHealthCheck {
   readonly startIntervalMs: Millis;
 }
 
-/** Applies the start period that the leader has given the task, unless its spec or its image states one. */
+/** Applies the start period that the leader has given the task. One that its spec or its image states has no overtime. */
 export function withStartPeriod(task: Task, image?: ImageHealthCheck): Task {
   const { container } = task.spec;
   const own: HealthConfig = container?.healthcheck ?? { test: [], retries: 0 };
   const graceMs = Number(readLabel(task.annotations.labels, taskMarkers.startPeriod));
   const hasCheck = (own.test[0] ?? image?.test[0] ?? "NONE") !== "NONE";
   const isStated = toMillis(own.startPeriod, image?.startPeriodMs ?? 0) > 0;
-  if (container === undefined || !hasCheck || isStated || !(graceMs > 0)) return task;
+  if (container === undefined || !hasCheck || !(graceMs > 0)) return task;
+  if (isStated) {
+    const { [taskMarkers.overtime]: _, ...labels } = task.annotations.labels;
+    return { ...task, annotations: { ...task.annotations, labels } };
+  }
   // A start period has its own interval, which must not delay a check that is meant to run more often.
   const intervalMs = toMillis(own.interval, image?.intervalMs || intervalMsDefault);
   const startIntervalMs = image?.startIntervalMs || Math.min(intervalMs, startIntervalMsDefault);

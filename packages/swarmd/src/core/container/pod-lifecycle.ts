@@ -16,6 +16,8 @@ export interface MemberState {
   readonly isHealthy: boolean;
   /** Set while the health check fails. Until its first result, a container is neither healthy nor unhealthy. */
   readonly healthFailure: string | undefined;
+  /** Whether the pod goes on starting despite that failure. */
+  readonly hasOvertime?: boolean;
 }
 
 export interface MemberExit {

@@ -1,5 +1,6 @@
 // The leader's default start period, from a new task to the moment at which its failing health check ends it.
 import { toDuration } from "@swarmkit/spec";
+import { overtimeMsMax } from "@swarmkit/spec/health";
 import { expect, test } from "vitest";
 import { aCluster, aService } from "../../testing/builders.ts";
 import { newTask } from "../model/new-task.ts";
@@ -37,10 +38,28 @@ test.each([
 test.each([
   ["no check", undefined, { ...image, test: [] }],
   ["a disabled check", { test: ["NONE"] }, image],
-  ["the image's start period", check, { ...image, startPeriodMs: 1 }],
 ])("a task with %s is unchanged", (_, own, ofImage) => {
   const task = createTask("safe", own);
   expect(withStartPeriod(task, ofImage)).toBe(task);
+});
+
+test.each([
+  ["safe", check, {}, image, 3_600_000],
+  ["docker", check, {}, image, 0],
+  ["safe", check, { "swarmkit.ts.health-grace": "3m" }, image, 0],
+  ["safe", { ...check, startPeriod: toDuration(180_000) }, {}, image, 0],
+  ["safe", check, {}, { ...image, startPeriodMs: 1 }, 0],
+])(
+  "with %s defaults, %j, %j and %j have %i ms of overtime",
+  (defaults, own, labels, ofImage, ms) => {
+    const task = withStartPeriod(createTask(defaults, own, labels), ofImage);
+    expect(overtimeMsMax(task.annotations.labels)).toBe(ms);
+  },
+);
+
+test("the image's start period stays", () => {
+  const task = createTask("safe", check);
+  expect(withStartPeriod(task, { ...image, startPeriodMs: 1 }).spec).toBe(task.spec);
 });
 
 test.each([

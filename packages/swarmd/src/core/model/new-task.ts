@@ -1,6 +1,6 @@
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import { healthGraceRow, readSetting } from "@swarmkit/spec/defaults";
+import { healthGraceRow, readOvertimeMs, readSetting } from "@swarmkit/spec/defaults";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyAnnotations, emptyList, emptyMeta } from "./empty.ts";
@@ -24,7 +24,11 @@ export function newTask(options: NewTaskOptions): Task {
   const isOfJob = isJob(service.spec);
   // Only the node knows whether the image has a health check.
   const graceMs = readSetting(healthGraceRow, service.spec, cluster?.spec);
-  const labels = { [taskMarkers.startPeriod]: String(graceMs) };
+  const overtimeMs = readOvertimeMs(service.spec, cluster?.spec);
+  const labels = {
+    [taskMarkers.startPeriod]: String(graceMs),
+    ...(overtimeMs > 0 && { [taskMarkers.overtime]: String(overtimeMs) }),
+  };
   return {
     id,
     meta: emptyMeta,

@@ -2,7 +2,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
 import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
-import { isAvailable } from "@swarmkit/spec/health";
+import { isAvailable, isInOvertime } from "@swarmkit/spec/health";
 import { canaryKey, canaryKeys } from "@swarmkit/spec/in-force";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
@@ -49,7 +49,7 @@ export function findHealthySince(
   return since;
 }
 
-/** Returns one task for each canary that has exited or failed to start since the hold's stage began. */
+/** Returns one task for each canary that has exited, failed to start or gone into overtime since the hold's stage began. */
 export function findCrashedCanaries(
   view: ReadView,
   service: Service,
@@ -64,6 +64,7 @@ export function findCrashedCanaries(
 function hasCrashed(task: Task, siblings: readonly Task[], since: Millis): boolean {
   const { state } = task.status;
   const endedAt = statusTime(task);
+  if (isInOvertime(task.status)) return isWanted(task);
   if (!isTerminal(state) || state === "SHUTDOWN" || state === "ORPHANED" || endedAt < since)
     return false;
   if (isHostFailure(task.status)) return false;

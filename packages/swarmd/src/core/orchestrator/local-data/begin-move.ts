@@ -72,6 +72,8 @@ export function createIncoming(world: MoveWorld, move: MoveRecord, member: Membe
   const instance = { serviceId: service.id, slot, nodeId: "" };
   const task = restarts.newReadyTask(transaction, instance, service, now);
   const labels = {
+    // The move turns back if the task does not start, which ends the outage sooner than overtime would.
+    ...(taskMarkers.overtime in task.annotations.labels && { [taskMarkers.overtime]: "0" }),
     ...(move.targetId !== "" && { [taskMarkers.moveTarget]: move.targetId }),
     ...(copiesVolumes(move) && { [taskMarkers.awaitsVolumes]: "true" }),
   };

@@ -2,9 +2,11 @@
 // The updater replaces the canaries' tasks.
 
 import type { Service } from "@swarmkit/proto/types";
+import { isInOvertime } from "@swarmkit/spec/health";
 import { canaryKeys } from "@swarmkit/spec/in-force";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type HoldRecord, holdRecords, promoteAfterPolicy } from "@swarmkit/spec/releases";
+import { wireTexts } from "@swarmkit/spec/text";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
 import { findCrashedCanaries, findHealthySince } from "../../records/canaries.ts";
@@ -79,7 +81,8 @@ function tendCanaries(
     failed.length / canaryKeys(hold).size > maxFailureRatio
   ) {
     const write = rollsBack(store, failureAction, first.id) ? writeRolledBack : writePaused;
-    store.update((transaction) => write(transaction, service, { taskId: first.id, now }));
+    const why = isInOvertime(first.status) && { reason: wireTexts.startOverdue.format() };
+    store.update((transaction) => write(transaction, service, { taskId: first.id, ...why, now }));
     return undefined;
   }
   const healthySince = hold.isPaused ? undefined : findHealthySince(store, service, hold);

@@ -13,8 +13,9 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
-import { isUnrouted } from "@swarmkit/spec/health";
+import { isInOvertime, isUnrouted } from "@swarmkit/spec/health";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { wireTexts } from "@swarmkit/spec/text";
 import { isEqual } from "../../lib/equal.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
@@ -314,7 +315,7 @@ export class Updater {
     this.#awaitStart(world, slot, successor);
   }
 
-  /** Starts the slot's delay once its new task is running or has timed out. */
+  /** Starts the slot's delay once its new task is running, is in overtime or has timed out. */
   #awaitStart(world: World, slot: Slot, task: Task): void {
     const { store, service, now } = world;
     if (isPlaced(task)) this.#places.note(store, slot, task);
@@ -337,6 +338,11 @@ export class Updater {
         this.#lastStartAt = Math.max(this.#lastStartAt ?? 0, startedAt);
       settleInstance(store, service, task.id);
       this.#pause(slot, now);
+      return;
+    }
+    if (isInOvertime(task.status)) {
+      this.#checkHealth(store, task, now);
+      if (!this.#isOver) this.#pause(slot, now);
       return;
     }
     const giveUpAt = this.#startTimeout.expiresAt(task, service, now);
@@ -369,8 +375,11 @@ export class Updater {
   }
 
   #checkHealth(store: Batch, task: Task, now: Millis): void {
-    if (this.#watched.noteUnrouted(task, now))
-      this.#fail(store, { taskId: task.id, reason: "it became unhealthy", now });
+    if (!this.#watched.noteUnhealthy(task, now)) return;
+    const reason = isInOvertime(task.status)
+      ? wireTexts.startOverdue.format()
+      : "it became unhealthy";
+    this.#fail(store, { taskId: task.id, reason, now });
   }
 
   #fail(store: Batch, failure: UpdateFailure): void {

@@ -1,7 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted, restartCondition } from "@swarmkit/spec";
 import { isHostFailure } from "@swarmkit/spec/fitness";
-import { isUnrouted } from "@swarmkit/spec/health";
+import { isInOvertime, isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../../lib/time.ts";
 import type { UpdatePlan } from "./update-plan.ts";
 
@@ -23,7 +23,7 @@ interface WatchedTask {
   /** While true, an exit is a failure, however late it is reported. */
   readonly isUnproved?: boolean;
   /** True once the task has counted as a failure because of its health check. */
-  readonly wasUnrouted?: boolean;
+  readonly wasUnhealthy?: boolean;
 }
 
 /**
@@ -63,14 +63,14 @@ export class WatchedTasks {
     return watched !== undefined;
   }
 
-  /** Returns true, at most once for each task, if the task is unrouted within its monitor period. */
-  noteUnrouted(task: Task, now: Millis): boolean {
+  /** Returns true, at most once for each task, if the task is in overtime, or unrouted within its monitor period. */
+  noteUnhealthy(task: Task, now: Millis): boolean {
     const watched = this.#tasks.get(task.id);
-    if (watched === undefined || watched.wasUnrouted || !isUnrouted(task) || !isWanted(task))
+    if (watched === undefined || watched.wasUnhealthy || !isWanted(task)) return false;
+    if (!(isUnrouted(task) || isInOvertime(task.status)) || isHostFailure(task.status))
       return false;
-    if (isHostFailure(task.status)) return false;
     if (now - (watched.startedAt ?? now) > this.#monitorMs) return false;
-    this.#tasks.set(task.id, { ...watched, wasUnrouted: true });
+    this.#tasks.set(task.id, { ...watched, wasUnhealthy: true });
     return true;
   }
 
@@ -88,7 +88,7 @@ export class WatchedTasks {
     if (watched === undefined || !hasEnded) return "no-failure";
     const end = isWanted(before) && !isHostFailure(task.status) ? "by-itself" : "stopped";
     this.#tasks.set(task.id, { ...watched, end });
-    if (watched.wasUnrouted) return "no-failure";
+    if (watched.wasUnhealthy) return "no-failure";
     if (watched.mayComplete && task.status.state === "COMPLETE") return "no-failure";
     const ranMs = now - (watched.startedAt ?? now);
     const isEarly = watched.isUnproved || ranMs <= this.#monitorMs;

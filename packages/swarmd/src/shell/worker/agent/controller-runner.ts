@@ -5,6 +5,7 @@ import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
 import { leaseDurationMs } from "@swarmkit/spec/fencing";
 import { hostFailurePrefix } from "@swarmkit/spec/fitness";
+import { isInOvertime } from "@swarmkit/spec/health";
 import { isPod } from "@swarmkit/spec/pods";
 import { readProof } from "@swarmkit/spec/proof";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
@@ -209,10 +210,13 @@ export class ControllerRunner {
       const create = (): Promise<void> => controller.prepare(signal, files);
       const remove = (later: AbortSignal): Promise<void> => controller.remove(later);
       await (volumes?.prepare(parsed, signal, create, remove) ?? create());
+    } else if (call === "start") {
+      await controller.start(signal, isInOvertime(task.status));
+      return await this.#prove(controller, task, signal);
     } else {
       await controller[call](signal);
     }
-    return call === "start" ? await this.#prove(controller, task, signal) : undefined;
+    return undefined;
   }
 
   async #prove(

@@ -1,4 +1,5 @@
 // Interprets the state that the engine reports for a container.
+import { overtimeMsMax } from "@swarmkit/spec/health";
 import type { Member } from "@swarmkit/spec/pods";
 import type { ContainerInspectInfo } from "dockerode";
 import type { MemberState } from "../../../core/container/pod-lifecycle.ts";
@@ -32,6 +33,11 @@ export function describeUnhealthy({ Config, State }: ContainerInspectInfo): stri
   return `unhealthy container${output === "" ? "" : `: ${output}`}`;
 }
 
+/** The container's label tells, because the start period of its image was known when it was created. */
+export function hasOvertime({ Config }: ContainerInspectInfo): boolean {
+  return overtimeMsMax(Config.Labels) > 0;
+}
+
 /** Whether a running container passes its health check, or has none. */
 export function isHealthy({ State }: ContainerInspectInfo): boolean {
   return State.Health?.Status !== "starting" && State.Health?.Status !== "unhealthy";
@@ -46,5 +52,6 @@ export function toMemberState(member: Member, info: ContainerInspectInfo): Membe
     exit: exit && { ...exit, at: Date.parse(FinishedAt) },
     isHealthy: isHealthy(info),
     healthFailure: describeUnhealthy(info),
+    hasOvertime: hasOvertime(info),
   };
 }

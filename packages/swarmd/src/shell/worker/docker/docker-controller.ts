@@ -157,9 +157,9 @@ export class DockerController implements Controller {
     return this.#watchdog;
   }
 
-  async start(signal: AbortSignal): Promise<void> {
+  async start(signal: AbortSignal, isInOvertime = false): Promise<void> {
     try {
-      await this.#whileRunning(this.#start(signal), signal);
+      await this.#whileRunning(this.#start(signal, isInOvertime), signal);
     } catch (error) {
       this.#main.inspector.closeWatch();
       if (error instanceof StuckError)
@@ -369,13 +369,13 @@ export class DockerController implements Controller {
     );
   }
 
-  async #start(signal: AbortSignal): Promise<void> {
+  async #start(signal: AbortSignal, isInOvertime: boolean): Promise<void> {
     const containers = [...this.#containers.values()];
     if (containers.some((it) => it.mayAwaitCopyUp)) {
       const infos = await Promise.all(containers.map((it) => it.inspector.find(signal)));
       await orAborted(completeCopyUps(this.#options.engine, infos, signal), signal);
     }
-    await this.#lifecycle.start(signal);
+    await this.#lifecycle.start(signal, isInOvertime);
     await this.#options.proxy?.awaitServing(this.#task, signal).catch(async (error: unknown) => {
       if (!signal.aborted) await this.shutdown(signal);
       throw error;

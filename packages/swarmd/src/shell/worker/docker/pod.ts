@@ -50,9 +50,10 @@ export class Pod {
     return readProgress(this.#options.task(), "stop-failure");
   }
 
-  async start(signal: AbortSignal): Promise<void> {
+  async start(signal: AbortSignal, isInOvertime: boolean): Promise<void> {
     const task = this.#options.task();
-    const failure = readProgress(task, "start-failure") ?? (await this.#tryStart(signal));
+    const failure =
+      readProgress(task, "start-failure") ?? (await this.#tryStart(signal, isInOvertime));
     if (failure === undefined) return;
     // Once stopped, the main container can look as if it had completed.
     writeProgress(task, "start-failure", failure);
@@ -113,27 +114,34 @@ export class Pod {
   }
 
   /** Returns why the start failed. */
-  async #tryStart(signal: AbortSignal): Promise<string | undefined> {
+  async #tryStart(signal: AbortSignal, isInOvertime: boolean): Promise<string | undefined> {
+    const findFatal = (states: readonly MemberState[]): string | undefined =>
+      findHealthFailure(states.filter((it) => !it.hasOvertime));
+    const findNews = isInOvertime ? findFatal : findHealthFailure;
     try {
       for (const action of planStart(this.#members)) {
-        const failure = await this.#perform(action, signal);
+        const failure = await this.#perform(action, findNews, signal);
         // An exit is the better explanation: nothing can join or enter a container that has exited.
         const states = await this.#inspect(signal);
         if (hasCompletedEarly(states, this.#options.task().jobIteration !== undefined)) break;
         const final = findFinalExit(states);
         if (final !== undefined) return await this.#describe(final, signal);
-        const problem = findHealthFailure(states) ?? failure;
+        const problem = findFatal(states) ?? failure;
         if (problem !== undefined) return problem;
       }
       return undefined;
     } catch (error) {
-      if (isPermanent(error)) return error.message;
+      if (isPermanent(error) && !(error instanceof UnhealthyError)) return error.message;
       throw error;
     }
   }
 
   /** Returns why the action failed, unless the states of the containers show that. */
-  async #perform({ type, member }: StartAction, signal: AbortSignal): Promise<string | undefined> {
+  async #perform(
+    { type, member }: StartAction,
+    findNews: typeof findHealthFailure,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     if (type === "exec") return await this.#runHook(member, signal);
     if (this.#hasCompleted(member)) return undefined;
     if (type === "start") {
@@ -148,7 +156,13 @@ export class Pod {
     const isReached = (state: MemberState): boolean =>
       state.member.name === member.name &&
       (type === "await-exit" ? state.exit !== undefined : isReady(state));
-    await this.#watch((all) => all.some(isReached) || findHealthFailure(all) !== undefined, signal);
+    const states = await this.#watch(
+      (all) => all.some(isReached) || findNews(all) !== undefined,
+      signal,
+    );
+    // Thrown here, because the check may pass before the next inspection, and the action is not done.
+    const late = findNews(states.filter((it) => it.hasOvertime));
+    if (late !== undefined) throw new UnhealthyError(late);
     const isInterrupted = type === "await-exit" && !this.#hasCompleted(member);
     return isInterrupted ? aboutMember(member, "stopped by the Docker Engine") : undefined;
   }

@@ -9,7 +9,7 @@ import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
 import { ContainerInspector, type ContainerInspectorOptions } from "./container-inspector.ts";
 import type { ContainerProcess } from "./container-process.ts";
-import { describeUnhealthy, isHealthy, toExit } from "./container-state.ts";
+import { describeUnhealthy, hasOvertime, isHealthy, toExit } from "./container-state.ts";
 import { reasonOf, refused, StuckError, statusCodeOf } from "./engine-error.ts";
 import { wasLostWithHost, wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { adviseOnDevices } from "./host-access.ts";
@@ -74,11 +74,11 @@ export class TaskContainer {
   }
 
   /** Starts the container unless it has been started before, and waits until it is healthy. */
-  async start(signal: AbortSignal): Promise<void> {
+  async start(signal: AbortSignal, isInOvertime: boolean): Promise<void> {
     const watch = this.inspector.openWatch();
     await this.launch(signal);
     watch.forget();
-    await this.#waitUntilHealthy(signal);
+    await this.#waitUntilHealthy(signal, isInOvertime);
   }
 
   /** Like `start`, but does not wait. */
@@ -207,7 +207,7 @@ export class TaskContainer {
     return info.State.Status === "created" && (await this.#options.connectNetworks(info, signal));
   }
 
-  async #waitUntilHealthy(signal: AbortSignal): Promise<void> {
+  async #waitUntilHealthy(signal: AbortSignal, isInOvertime: boolean): Promise<void> {
     const first = await this.inspector.inspect(signal);
     // If the container did not start, the watch below reports why.
     if (first.State.Status !== "created" && isHealthy(first)) return;
@@ -218,11 +218,13 @@ export class TaskContainer {
         throw new ExecutorError("failed", `task: exited (${code}) before it became healthy`);
       }
       const reason = describeUnhealthy(info);
-      if (reason !== undefined) {
+      if (reason === undefined) return isHealthy(info) || undefined;
+      if (!hasOvertime(info)) {
         await this.stop(signal);
         throw new ExecutorError("failed", reason);
       }
-      return isHealthy(info) || undefined;
+      if (!isInOvertime) throw new UnhealthyError(reason);
+      return undefined;
     });
   }
 }

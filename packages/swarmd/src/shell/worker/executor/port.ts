@@ -313,8 +313,11 @@ export interface Controller {
    * only and are removed when the task exits. Succeeds if the task is already prepared.
    */
   prepare(signal: AbortSignal, files?: readonly TaskFile[]): Promise<void>;
-  /** Starts the task and waits for its health check, if any. Succeeds if the task is already running or has exited. */
-  start(signal: AbortSignal): Promise<void>;
+  /**
+   * Starts the task and waits for its health check, if any. Succeeds if the task is already running or has exited. A failed
+   * check that has overtime stops nothing: the call throws `UnhealthyError`, or keeps waiting if the task `isInOvertime`.
+   */
+  start(signal: AbortSignal, isInOvertime?: boolean): Promise<void>;
   /**
    * Like `start`, but runs a task that has exited again, and keeps its log. Called on a new controller, and followed by
    * `shutdown` if it fails. Controllers that never run the task of a service omit this method.
@@ -385,7 +388,7 @@ export class ExecutorError extends Error {
 
 /**
  * From `wait`: the task has not ended yet. The agent takes it out of load balancing, and then calls `shutdown` or
- * `awaitRecovery`, or `wait` again if the message is that of a host failure.
+ * `awaitRecovery`, or `wait` again if the message is that of a host failure. From `start`: the task goes on starting.
  */
 export class UnhealthyError extends ExecutorError {
   constructor(message: string) {

@@ -2,8 +2,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { backOffDelayMs } from "@swarmkit/spec";
+import { overtimeMsMax } from "@swarmkit/spec/health";
 import { stopGraceMs } from "@swarmkit/spec/pods";
-import { withStartPeriod } from "../../../core/container/health-monitor.ts";
+import { type HealthMonitor, withStartPeriod } from "../../../core/container/health-monitor.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -11,7 +12,13 @@ import { pause } from "../../base/pause.ts";
 import { startAsUsual } from "../../base/priority.ts";
 import { hostPorts } from "../executor/host-ports.ts";
 import { endingFiles, removeFiles, writeFiles } from "../executor/memory-files.ts";
-import { type Controller, ExecutorError, type TaskExit, type TaskFile } from "../executor/port.ts";
+import {
+  type Controller,
+  ExecutorError,
+  type TaskExit,
+  type TaskFile,
+  UnhealthyError,
+} from "../executor/port.ts";
 import { parseSignal } from "../executor/stop-signal.ts";
 import type { ControlLimits } from "./control-group.ts";
 import type { ControlTree } from "./control-trees.ts";
@@ -86,13 +93,17 @@ export class ProcessController implements Controller {
     writeFiles(this.#task, all, { owners, group: user?.gid });
   }
 
-  async start(signal: AbortSignal): Promise<void> {
+  async start(signal: AbortSignal, isInOvertime = false): Promise<void> {
     if (this.#directory.findSupervisor() === undefined) {
       await this.#cleared;
       await endingFiles(this.#task, signal, this.#launch());
     }
-    while (this.#findHealthWatch()?.monitor.health === "starting") {
-      const exit = await this.#watch(signal);
+    const monitor = this.#findHealthWatch()?.monitor;
+    const hasOvertime = overtimeMsMax(withStartPeriod(this.#task).annotations.labels) > 0;
+    while (monitor?.health === "starting" || (hasOvertime && monitor?.health === "unhealthy")) {
+      if (monitor.health === "unhealthy" && !isInOvertime)
+        throw new UnhealthyError(describeUnhealthy(monitor));
+      const exit = await this.#watch(signal, hasOvertime);
       if (exit === undefined) continue;
       throw new ExecutorError("failed", `task: exited (${exit.exitCode}) before it became healthy`);
     }
@@ -217,17 +228,21 @@ export class ProcessController implements Controller {
 
   /**
    * Waits for the task to exit, or returns undefined after the next health check. If the task is unhealthy, stops it
-   * and throws an `ExecutorError`.
+   * and throws an `ExecutorError`, unless it `hasOvertime`.
    */
-  async #watch(signal: AbortSignal): Promise<TaskExit | undefined> {
+  async #watch(signal: AbortSignal, hasOvertime = false): Promise<TaskExit | undefined> {
     const watch = this.#findHealthWatch();
     const exit = await this.#untilEnd(watch?.monitor.nextAt ?? Infinity, signal);
     if (exit !== undefined) return exit;
     if (this.#directory.findSupervisor() === undefined) {
       throw new ExecutorError("failed", `the process of task ${this.#task.id} no longer exists`);
     }
-    if (watch !== undefined) await this.#checkHealth(watch, signal);
-    return undefined;
+    if (watch === undefined) return undefined;
+    await this.#checkHealth(watch, signal);
+    const isFatal = watch.monitor.health === "unhealthy" && !hasOvertime;
+    if (!isFatal || this.#directory.findExit() !== undefined) return undefined;
+    await this.shutdown(signal);
+    throw new ExecutorError("failed", describeUnhealthy(watch.monitor));
   }
 
   async #checkHealth(watch: HealthWatch, signal: AbortSignal): Promise<void> {
@@ -242,10 +257,6 @@ export class ProcessController implements Controller {
     ended.abort();
     await end;
     signal.throwIfAborted();
-    const { health, output } = watch.monitor;
-    if (health !== "unhealthy" || this.#directory.findExit() !== undefined) return;
-    await this.shutdown(signal);
-    throw new ExecutorError("failed", `unhealthy process${output === "" ? "" : `: ${output}`}`);
   }
 
   /** Returns undefined if the task has no health check or has not started. */
@@ -332,4 +343,8 @@ async function untilStarted(child: ChildProcess): Promise<void> {
   told?.once("end", () => fail(text.trim() || "the launcher shell exited early"));
   told?.on("error", (error) => fail(error.message));
   await promise.finally(() => told?.destroy());
+}
+
+function describeUnhealthy({ output }: HealthMonitor): string {
+  return `unhealthy process${output === "" ? "" : `: ${output}`}`;
 }
