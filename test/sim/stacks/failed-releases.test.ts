@@ -154,7 +154,9 @@ test("a short start is no problem, and a long one is an outage", async () => {
   expect(list()).toEqual([]);
   world.advance(25_000);
   expect(list()).toMatchObject([{ code: "service-down" }]);
-  expect(told()).toEqual([expect.stringMatching(/^open: shop_web is down: task .* STARTING/)]);
+  expect(told()).toEqual([
+    expect.stringMatching(/^open: shop_web is down: .* during the update to app:slow-90$/),
+  ]);
 });
 
 test("a service stays down while the tasks of its fix start", async () => {
@@ -245,4 +247,126 @@ volumes: {data: {}}`,
       expect(output).not.toContain(advice);
     },
   );
+});
+
+const output = "unhealthy container: HTTP 500";
+
+async function startSafe({ service = "", logLines = false } = {}) {
+  const world = new OutageWorld(1, 1, logLines);
+  const run = (line, tag = "") => {
+    const web = `{image: "app:${tag}", restart: always, ${service}}`;
+    const files = { "compose.yaml": `services: {web: ${web}}\nvolumes: {files: {}}` };
+    return world.run({ line, files, answer: true });
+  };
+  await run("cluster update --defaults safe");
+  const deploy = (tag) => run("stack deploy -c compose.yaml shop", tag);
+  const list = () => world.listProblems().filter(({ name }) => name === "shop_web");
+  const notices = () => world.notices.filter(({ name }) => name === "shop_web");
+  const told = () =>
+    notices().map(({ resolution, severity, title }) => `${resolution ?? severity}: ${title}`);
+  const states = (tag) =>
+    world.view
+      .find("task", { by: "all" })
+      .filter(({ spec }) => spec.container.image.includes(tag))
+      .map(({ status }) => status.state);
+  return { deploy, list, notices, run, states, told, world };
+}
+
+test("a first start is no outage until it is late, and then ends the command but not the task", async () => {
+  const { deploy, list, notices, states, told, world } = await startSafe();
+  const { exitCode, stderr } = await deploy("slow-400");
+  expect(exitCode).toBe(7);
+  expect(stderr).toContain(`(${output}); the task goes on starting`);
+  expect(stderr).not.toContain("start_period");
+  const title = "shop_web is down: task shop_web.1 has not passed its health check on node-1";
+  expect(list()).toMatchObject([{ title, reasons: [{ why: expect.stringContaining(output) }] }]);
+  world.advance(6 * minuteMs);
+  expect(states("slow")).toEqual(["RUNNING"]);
+  expect(told()).toEqual([
+    "warning: shop_web has not started serving yet",
+    `error: ${title}`,
+    `recovered: ${title}`,
+  ]);
+  expect(new Set(notices().map(({ id }) => id)).size).toBe(1);
+  expect(JSON.stringify(notices())).not.toContain("HTTP 500");
+});
+
+test.each([
+  ["service create --name shop_web app:slow-900", 7],
+  ["service update shop_web --image app:slow-900", 8],
+])("%s ends at the report", async (line, exitCode) => {
+  const { deploy, run, world } = await startSafe();
+  if (line.includes("update")) await deploy("good-1");
+  const beganAt = world.swarm.now;
+  expect(await run(line)).toMatchObject({ exitCode, stderr: expect.stringContaining(output) });
+  expect(world.swarm.now - beganAt).toBeLessThan(4 * minuteMs);
+});
+
+test("with data, the update pauses, the receiver is told again, and a late pass can be resumed", async () => {
+  const { deploy, list, notices, run, states, told, world } = await startSafe({
+    service: "volumes: [files:/data]",
+    logLines: true,
+  });
+  await deploy("good-1");
+  const { exitCode, stderr } = await deploy("slow-400");
+  expect(exitCode).toBe(7);
+  expect(stderr).toMatch(/is paused: .*HTTP 500\); the task goes on starting/);
+  world.advance(minuteMs);
+  expect(told()).toEqual([
+    "error: shop_web is down: task shop_web.1 has not started on node-1, during the update to app:slow-400",
+    "error: shop_web is down: its update failed",
+  ]);
+  expect(notices()[1].reasons).toEqual([
+    {
+      why: expect.stringMatching(
+        /^the new version \(app:slow-400\) .* goes on starting .*HTTP 500$/,
+      ),
+      remedy: expect.stringMatching(/^decide .* deploy a fix$/),
+    },
+  ]);
+  const { stdout } = await run("task why shop_web");
+  expect(stdout.match(/^What to do/gm)).toHaveLength(1);
+  world.advance(4 * minuteMs);
+  expect(states("slow")).toEqual(["RUNNING"]);
+  const line = formatAction(list()[0].reasons[0].action);
+  expect(line).toBe("swarmctl service resume shop_web");
+  expect(await run(line.replace("swarmctl ", ""))).toMatchObject({ exitCode: 0 });
+  expect(list()).toEqual([]);
+});
+
+test.each(["", "deploy: {replicas: 2, labels: {swarmkit.ts.update-canary: '1'}}"])(
+  "without data, the update rolls back, and its cause outlasts the task (%s)",
+  async (service) => {
+    const { deploy, list, states } = await startSafe({ service });
+    await deploy("good-1");
+    const { exitCode, stderr } = await deploy("slow-900");
+    expect(exitCode).toBe(8);
+    expect(stderr).not.toContain("goes on starting");
+    expect(stderr).toMatch(/fix the cause[^;]*;\s+if the program only needs longer.*start_period/);
+    expect(states("slow")).toEqual(["FAILED"]);
+    const reason = { why: expect.stringContaining(output), action: { kind: "task-logs" } };
+    expect(list()).toMatchObject([{ reasons: [reason] }]);
+  },
+);
+
+test("an update that continues after failures does not wait for a late task", async () => {
+  const service = "deploy: {replicas: 2, update_config: {failure_action: continue}}";
+  const { deploy, states, world } = await startSafe({ service });
+  await deploy("good-1");
+  expect(await deploy("slow-900")).toMatchObject({ exitCode: 7 });
+  expect(states("slow")).toEqual(["STARTING", "STARTING"]);
+  world.advance(20 * minuteMs);
+  expect(world.listServing("shop_web")).toHaveLength(2);
+});
+
+test("a version that ran without listening is not called rejected", async () => {
+  const { deploy, list, world } = await startSafe();
+  await deploy("good-1");
+  const err = "the task did not accept connections on port 80, unlike the previous version";
+  for (const agent of world.swarm.agents.values())
+    agent.enter = ({ spec }, state) =>
+      state === "RUNNING" && spec.container.image.includes("good-2") ? err : undefined;
+  expect(await deploy("good-2")).toMatchObject({ exitCode: 8 });
+  const remedy = expect.stringMatching(/^run 'swarmctl task logs \w+' to see whether it listens/);
+  expect(list()).toMatchObject([{ reasons: [{ remedy, action: { kind: "task-logs" } }] }]);
 });

@@ -2,7 +2,7 @@
 // serve, whatever the leader believes.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
-import { unhealthyMsMax } from "../../../packages/spec/src/health.ts";
+import { overtimeMsMax, unhealthyMsMax } from "../../../packages/spec/src/health.ts";
 import {
   findProblems,
   type Problem,
@@ -18,6 +18,8 @@ import { DeployWorld } from "./deploy-world.ts";
 
 export const delayMs = 30_000;
 const exitError = "task: non-zero exit (1)";
+const lateError = "unhealthy container: HTTP 500";
+const graceMs = 190_000;
 const engineLabels = { "swarmkit.ts.feature.readiness": "true" };
 
 /** A tag has the form `KIND-NUMBER`. The number of `exit` and `sick` is the seconds for which the container works. */
@@ -32,6 +34,8 @@ export class OutageWorld extends DeployWorld {
   /** By task ID. */
   readonly #startedAt = new Map<string, number>();
   readonly #sick = new Set<string>();
+  /** The slow tasks that have outlasted their start period. */
+  readonly #late = new Set<string>();
   readonly #notifier: LeaderJobs<Delivery, DeliveryResult> = new LeaderJobs(
     {
       view: () => this.view,
@@ -44,7 +48,7 @@ export class OutageWorld extends DeployWorld {
   );
   onSecond: () => void = () => undefined;
 
-  constructor(seed: number, nodeCount: number) {
+  constructor(seed: number, nodeCount: number, logLines = false) {
     super(
       seed,
       Array.from({ length: nodeCount }, (_, index) => ({ id: `node-${index + 1}`, engineLabels })),
@@ -60,7 +64,12 @@ export class OutageWorld extends DeployWorld {
       this.onSecond();
     };
     this.#notifier.start(swarm.now);
-    const request = getCodec("AddReceiverRequest").create({ name: "a", format: "json", url: "u" });
+    const request = getCodec("AddReceiverRequest").create({
+      name: "a",
+      format: "json",
+      url: "u",
+      logLines,
+    });
     swarm.write((tx) => addReceiver(request, tx, swarm.controlContext()));
     swarm.settle();
   }
@@ -130,6 +139,13 @@ export class OutageWorld extends DeployWorld {
     agent.reports = (now) =>
       reports(now).map(({ status, taskId }) => {
         const isSick = this.#sick.has(taskId) && status?.state === "RUNNING";
+        if (this.#late.has(taskId) && status?.state !== "RUNNING") {
+          const isStarting = status?.state === "STARTING";
+          const end = isStarting
+            ? { message: "unhealthy" }
+            : { state: "FAILED", message: "starting" };
+          return { taskId, status: { ...status, ...end, err: lateError } };
+        }
         if (isSick) return { taskId, status: { ...status, message: "unhealthy" } };
         // The fake agent reports every error as one of the start.
         const hasRun = status?.err === exitError;
@@ -150,6 +166,14 @@ export class OutageWorld extends DeployWorld {
     for (const agent of this.swarm.agents.values())
       for (const [id, { state, task }] of agent.tasks) {
         const [kind] = behaviorOf(task);
+        if (state === "RUNNING") this.#late.delete(id);
+        const hasOvertime = overtimeMsMax(task.annotations.labels) > 0;
+        const isLate =
+          hasOvertime && this.swarm.now - (this.#startedAt.get(id) ?? Infinity) >= graceMs;
+        if (state === "STARTING" && isLate && !this.#late.has(id)) {
+          this.#late.add(id);
+          agent.setError(id, "");
+        }
         if (state !== "RUNNING" || this.#isWithin(task, kind)) continue;
         if (this.#sick.has(id)) {
           if (unhealthyMsMax(task) === 0) agent.exit(id, "FAILED");

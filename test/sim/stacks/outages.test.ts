@@ -151,7 +151,7 @@ test.each(listSeeds("1+4"))(
         () => release(pick(...tags)),
         () => release(pick(...tags)),
         () => release(pick(...tags)),
-        () => release(pick(`good-${step}`, `slow-${80 + step}`)),
+        () => release(pick(`good-${step}`, `slow-${80 + step}`, `slow-${300 + step}`)),
         () => kill(1),
         () => kill(3),
         () => kill(3),

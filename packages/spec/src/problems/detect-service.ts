@@ -5,7 +5,14 @@
 // undecided, so that no receiver takes it for resolved.
 import type { Service, Timestamp } from "@swarmkit/proto/types";
 import { isGateway } from "../gateway/index.ts";
-import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, meetsConstraints } from "../index.ts";
+import {
+  isGlobal,
+  isJob,
+  isUpdatePaused,
+  isUpdateUnderWay,
+  meetsConstraints,
+  shortenImageName,
+} from "../index.ts";
 import { findHoldReason, isCronJob } from "../releases/index.ts";
 import { stackOf } from "../stack/labels.ts";
 import { advise } from "../text/action.ts";
@@ -93,6 +100,9 @@ function reportOutage(incident: Incident): Detection<Code> | { unlisted: Detecti
   const failure = isOfRelease ? release : fault;
   const main = failure ?? explainWait(incident);
   const codes = [main.code, "service-down", cause?.code, release?.code] as const;
+  const isFirst = failure === undefined && isFirstStart(incident);
+  const clause = main.code === "service-not-running" ? describeAbsence(service) : main.title;
+  const during = main === release ? "" : describeUpdate(service);
   const outage: Detection<Code> = {
     ...main,
     reasons: main.reasons.map((reason) => blameUpdate(reason, service, facts.state, facts.nowMs)),
@@ -100,10 +110,30 @@ function reportOutage(incident: Incident): Detection<Code> | { unlisted: Detecti
     id: `down/${service.id}`,
     kind: "service",
     name,
-    severity: "error",
-    title: `${name} is down: ${main.code === "service-not-running" ? describeAbsence(service) : main.title}`,
+    severity: isFirst ? "warning" : "error",
+    title: isFirst ? `${name} has not started serving yet` : `${name} is down: ${clause}${during}`,
   };
   return failure || !isOrdinaryStart(incident) ? outage : { unlisted: outage };
+}
+
+/** Whether the service has never been up, and its first tasks are starting. */
+function isFirstStart({ service, slots }: Incident): boolean {
+  const { meta, previousSpec, updateStatus } = service;
+  // The history may have lost a task's predecessors.
+  const isOriginal = ({ counts, siblings, task }: SlotState): boolean =>
+    counts.starting === 1 &&
+    siblings.length === 1 &&
+    toMs(task.meta.createdAt) - toMs(meta.updatedAt) < startMsMax;
+  const isNew = previousSpec === undefined && !updateStatus?.state.startsWith("ROLLBACK");
+  return isNew && slots.length > 0 && slots.every(isOriginal);
+}
+
+function describeUpdate(service: Service): string {
+  if (!isUpdateUnderWay(service)) return "";
+  const change = service.updateStatus?.state === "ROLLBACK_STARTED" ? "rollback" : "update";
+  const image = service.spec.task.container?.image;
+  const isOther = image && image !== service.previousSpec?.task.container?.image;
+  return `, during the ${change}${isOther ? ` to ${shortenImageName(image)}` : ""}`;
 }
 
 /** Whether the tasks were replaced a moment ago, and the service was not down before. */

@@ -3,7 +3,7 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isHostFailure } from "../fitness/index.ts";
 import { isGatewayTask } from "../gateway/index.ts";
-import { isAvailable } from "../health.ts";
+import { isAvailable, isInOvertime } from "../health.ts";
 import { isWanted, restartCondition, restartDelay } from "../index.ts";
 import { explainOtherDirectory } from "../local-data/directories.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
@@ -87,6 +87,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "a command was not found or is not executable: check LOGS for its name",
   ],
   [/unhealthy|before it became healthy/, "the health check failed: run LOGS to see the logs"],
+  [
+    /did not accept connections/,
+    "run LOGS to see whether it listens on that port, and on all addresses; if it only needs longer to start, give it a health check",
+  ],
   [
     portTaken,
     "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm OLD --publish-add NEW')",
@@ -267,7 +271,7 @@ export function describeEnd(task: Task): string {
   return ` with exit code ${code}${cause === undefined ? "" : ` (${cause})`}`;
 }
 
-/** Names the missing setting if the program may be sound, but runs once or starts slowly. Compose needs neither. */
+/** Names the missing setting if the program may be sound, but runs once. Compose needs none. */
 export function suggestSetting(task: Task): string | undefined {
   const { err, message } = task.status;
   const isOfStack = stackLabel in task.serviceAnnotations.labels;
@@ -282,9 +286,16 @@ export function suggestSetting(task: Task): string | undefined {
     const key = isOfStack ? "healthcheck: {disable: true}" : "--no-healthcheck";
     return `if the command is meant to exit, turn off its health check with ${key}`;
   }
-  if (!err.includes("unhealthy ")) return undefined;
+  return undefined;
+}
+
+/** Follows other advice, because a health check that has never passed more often means a broken version than a slow one. */
+export function suggestStartPeriod({ serviceAnnotations, status }: Task): string | undefined {
+  const isOfStart = status.message === startingMessage || isInOvertime(status);
+  if (!isOfStart || isHostFailure(status) || !status.err.includes("unhealthy ")) return undefined;
+  const isOfStack = stackLabel in serviceAnnotations.labels;
   const key = isOfStack ? "healthcheck.start_period in the Compose file" : "--health-start-period";
-  return `the health check failed before it had ever passed: if the program needs longer to start, set ${key} to more than its startup time`;
+  return `if the program only needs longer to start, set ${key} to more than its startup time`;
 }
 
 /** Reduces the engine's long error about a host port to its cause. Returns other errors unchanged. */
@@ -308,6 +319,12 @@ export function findRemedy(task: Task): Remedy {
     );
   const special = adviseOnSpecialCase(task);
   if (special !== undefined) return { remedy: special };
+  const period = suggestStartPeriod(task);
+  if (period !== undefined)
+    return advise(
+      { kind: "task-logs", name: id },
+      (it) => `run ${it} to see why its health check has never passed; ${period}`,
+    );
   // A task that never ran has no logs.
   const usual =
     status.state === "REJECTED" || status.message === startingMessage
@@ -378,5 +395,5 @@ function adviseOnMember(task: Task, isStep: boolean, name: string): string {
   const hasLog = /^(?:exited|unhealthy)/.test(error) && (!isStep || name.includes(".pre_start."));
   if (!hasLog) return fix;
   const check = `check 'swarmctl task logs --container ${name} ${id}', or ${fix}`;
-  return [suggestSetting(task), check].filter(Boolean).join("; ");
+  return [suggestSetting(task), check, suggestStartPeriod(task)].filter(Boolean).join("; ");
 }

@@ -1,5 +1,6 @@
 // Explains a task that has started, and waits for its health check to pass for the first time.
 import type { Duration, Task } from "@swarmkit/proto/types";
+import { isInOvertime, overtimeMsMax } from "../health.ts";
 import { fromDuration } from "../index.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
 import { isPod } from "../pods/members.ts";
@@ -28,6 +29,15 @@ export function explainHealthCheck(
   observed: PendingCheck | undefined,
   nowMs: number,
 ): Reason | undefined {
+  if (isInOvertime(task.status))
+    return {
+      why: `it ${describeOvertime(task, nowMs)}`,
+      ...advise(
+        { kind: "task-logs", name: task.id },
+        (it) =>
+          `run ${it} to see whether it is still starting or is broken; it gets traffic once its check passes`,
+      ),
+    };
   const check = observed ?? (isPod(task.spec) || readProof(task) ? undefined : readCheck(task));
   if (check === undefined || task.status.state !== "STARTING" || task.status.err !== "")
     return undefined;
@@ -40,6 +50,13 @@ export function explainHealthCheck(
     why: `it is waiting for its health check${command && ` (${command})`}${last}; ${end}`,
     ...advise({ kind: "task-logs", name: task.id }, (it) => `wait, or run ${it} to see the logs`),
   };
+}
+
+/** The error comes last, because everything after a check's output is removed for those who may not see that. */
+export function describeOvertime({ annotations, status }: Task, nowMs: number): string {
+  const leftMs = toMs(status.timestamp) + overtimeMsMax(annotations.labels) - nowMs;
+  const left = formatSpan(Math.max(0, leftMs));
+  return `has never passed its health check, and goes on starting${left && ` for up to ${left}`}: ${status.err}`;
 }
 
 function readCheck({ annotations, spec, status }: Task): PendingCheck | undefined {

@@ -4,7 +4,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { type BackupStatus, readRestoreHold } from "../backups/index.ts";
 import { hasLeaseExpired } from "../fencing.ts";
 import { isHostFailure, judgeFitness } from "../fitness/index.ts";
-import { isAvailable, isUnrouted, unhealthyMsMax } from "../health.ts";
+import { isAvailable, isInOvertime, isUnrouted, unhealthyMsMax } from "../health.ts";
 import { engineShutdownMessage, isTerminal, isWanted, restartCondition } from "../index.ts";
 import {
   dataLeftOn,
@@ -105,7 +105,10 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const hasLeft =
     status.state === "RUNNING" && ![task.nodeId, ""].includes(facts.move?.sourceId ?? "");
   const { service, siblings, nowMs } = facts;
-  const failure = isTerminal(status.state) ? task : findFailures(task, siblings, nowMs)?.last;
+  const failure =
+    isTerminal(status.state) || isInOvertime(status)
+      ? task
+      : findFailures(task, siblings, nowMs)?.last;
   const ofUpdate = failure && explainFailedUpdate(failure, facts);
   const update = service ? explainUpdate(service, facts.tasks, nowMs, facts.wayBack) : [];
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
@@ -156,6 +159,8 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     const summary = status.err === "" ? "is waiting for the leader" : "cannot be scheduled yet";
     return explain(summary, [explainWaiting(task, facts), ...past]);
   }
+  if (ofUpdate && isInOvertime(status) && node.status.state === "READY")
+    return explain(`is ${status.state} on ${nodeName(node)}`, [ofUpdate]);
   return explain(...explainAssigned(task, node, facts, past));
 }
 

@@ -1,14 +1,17 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isEqual, isTaskDirty, isUpdatePaused } from "../index.ts";
+import { isAvailable, isInOvertime } from "../health.ts";
+import { isEqual, isTaskDirty, isUpdatePaused, shortenImageName } from "../index.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
 import { findHoldReason, findHookObstacle, revisionRecords } from "../releases/index.ts";
 import { listWrites } from "../releases/update-rules.ts";
 import { listRecords, type SwarmState, toSwarmState } from "../swarm-state.ts";
 import { advise, keepAction } from "../text/action.ts";
 import { formatPast, toMs } from "../text/time.ts";
-import { describeEnd, findRemedy, hasExitedEarly } from "./explain-failure.ts";
+import { wireTexts } from "../text/wire-texts.ts";
+import { describeEnd, findRemedy, hasExitedEarly, suggestStartPeriod } from "./explain-failure.ts";
+import { describeOvertime } from "./explain-health-check.ts";
 import type { Reason } from "./reason.ts";
 import { phaseOf } from "./task-phase.ts";
 import { adviseWayBack, chooseWayBack, type WayBack } from "./way-back.ts";
@@ -43,16 +46,23 @@ export function explainUpdate(
   const end = failed && `failed${describeEnd(failed)}`;
   if (isUpdatePaused(service)) {
     const [version, change] = isRollback ? ["restored", "rollback"] : ["new", "update"];
-    const why = end ? `the ${version} version ${end}` : message || `${change} paused`;
+    if (!failed && hasPassedLate(message, tasks)) {
+      const why = `the ${version} version has passed its health check, but only after the ${change} had paused`;
+      return [{ why, ...advise({ kind: "resume", name }, (run) => `run ${run} to finish it`) }];
+    }
+    const isLate = failed !== undefined && isInOvertime(failed.status);
+    const image = shortenImageName(service.spec.task.container?.image ?? "");
+    const outcome = isLate ? `(${image}) ${describeOvertime(failed, nowMs)}` : end;
+    const why = outcome ? `the ${version} version ${outcome}` : message || `${change} paused`;
     const back = adviseWayBack(wayBack);
     if (back === undefined) return [{ why, ...adviseOnDeadEnd(service, failed) }];
     // The reports quote the log, so only the advice for a known cause is added.
-    const own = failed && findRemedy(failed);
+    const own = failed && !isLate ? findRemedy(failed) : undefined;
     const fix =
-      own === undefined || own.action?.kind === "task-logs"
-        ? ""
-        : `; before the next attempt: ${own.remedy}`;
-    return [{ why, ...back, remedy: back.remedy + fix }];
+      failed && own?.action?.kind === "task-logs" ? suggestStartPeriod(failed) : own?.remedy;
+    return [
+      { why, ...back, remedy: back.remedy + (fix ? `; before the next attempt: ${fix}` : "") },
+    ];
   }
   const next = adviseOnCause(service, failed);
   const rollback =
@@ -62,6 +72,11 @@ export function explainUpdate(
   const what = `the last update of ${name} ${rollback}`;
   if (end) return [{ why: `${what}: the new version ${end}`, ...next }];
   return [{ why: state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what, ...next }];
+}
+
+function hasPassedLate(message: string, tasks: readonly Task[]): boolean {
+  const blamed = tasks.find(({ id }) => id === wireTexts.parseFailedTask(message));
+  return !!wireTexts.startOverdue.parse(message) && !!blamed && isAvailable(blamed.status);
 }
 
 function adviseOnCause({ spec }: Service, failed: Task | undefined): Omit<Reason, "why"> {
@@ -158,7 +173,9 @@ export function findFailedInUpdate(service: Service, tasks: readonly Task[]): Ta
   if (findHoldReason(service) === "hook-failed") return undefined;
   const endedMs = ({ status }: Task): number => toMs(status.timestamp);
   return tasks
-    .filter((task) => phaseOf(task) === "failed" || hasExitedEarly(task))
+    .filter(
+      (task) => phaseOf(task) === "failed" || hasExitedEarly(task) || isInOvertime(task.status),
+    )
     .filter((task) => endedMs(task) >= toMs(service.updateStatus?.startedAt) - failureLeadMsMax)
     .filter((task) => hasCurrentSpec(service, task) === isUpdatePaused(service))
     .sort((left, right) => endedMs(right) - endedMs(left))[0];

@@ -30,6 +30,7 @@ export {
   findFailures,
   shortenPortError,
   suggestSetting,
+  suggestStartPeriod,
 } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { explainFault } from "./explain-fitness.ts";

@@ -8,6 +8,7 @@ import {
 import { statusRecords } from "../backups/index.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { isGateway } from "../gateway/index.ts";
+import { isInOvertime } from "../health.ts";
 import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
 import { dataLeftOn, moveRecords, slotKey } from "../local-data/index.ts";
 import { findRecord } from "../swarm-state.ts";
@@ -165,7 +166,7 @@ export function explainSlot(
   return {
     code: "task-failing",
     severity: counts.failing > 0 ? "error" : "warning",
-    title: `task ${nameTask(task, node)} ${summarizeCrashes(slot, node, nowMs) ?? summary}`,
+    title: `task ${nameTask(task, node)} ${summarizeCrashes(slot, node, nowMs) ?? summarizeStart(task, summary)}`,
     reasons,
     taskId: findFailedTask(slot, nowMs).id,
     changedAt: toMs(task.status.timestamp),
@@ -251,6 +252,13 @@ function summarizeCrashes(
   const crashes = findFailures(task, siblings, nowMs)?.count ?? 0;
   if (crashes > 1) return "keeps failing";
   return crashes === 1 && !counts.serving ? "is restarting after a failure" : undefined;
+}
+
+/** A title outlives the task's state, because a receiver gets it again when the problem closes. */
+function summarizeStart({ status }: Task, summary: string): string {
+  if (status.state === "RUNNING") return summary;
+  const clause = isInOvertime(status) ? "has not passed its health check" : "has not started";
+  return summary.replace(`is ${status.state}`, clause);
 }
 
 /** Only the explanation of a failed placement needs every node. */

@@ -1,5 +1,5 @@
 import type { Node, Task } from "@swarmkit/proto/types";
-import { isUnrouted } from "../health.ts";
+import { isInOvertime, isUnrouted } from "../health.ts";
 import { isTerminal, isWanted } from "../index.ts";
 import { nodeName } from "../text/names.ts";
 
@@ -28,5 +28,6 @@ export function phaseOf(task: Task): TaskPhase {
   if (isTerminal(state)) return "stopped";
   if (!isWanted(task)) return "stopping";
   if (state === "RUNNING") return isUnrouted(task) ? "failing" : "running";
+  if (isInOvertime(task.status)) return "failing";
   return state === "NEW" || state === "PENDING" ? "pending" : "starting";
 }

@@ -1,7 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { readRestoreHold } from "@swarmkit/spec/backups";
 import { describeLeftData } from "@swarmkit/spec/events";
-import { isUnrouted } from "@swarmkit/spec/health";
+import { isInOvertime, isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
 import {
@@ -9,6 +9,7 @@ import {
   placeName,
   shortenPortError,
   suggestSetting,
+  suggestStartPeriod,
   wasAlive,
 } from "@swarmkit/spec/problems";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
@@ -57,7 +58,9 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
       return event(`completed on ${node}`, false);
     case "FAILED":
       return event(
-        [`failed on ${node}${why}`, suggestSetting(task)].filter(Boolean).join("; "),
+        [`failed on ${node}${why}`, suggestSetting(task) ?? suggestStartPeriod(task)]
+          .filter(Boolean)
+          .join("; "),
         true,
       );
     case "REJECTED":
@@ -69,6 +72,8 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
       return undefined;
     default:
       if (err === "") return undefined;
+      if (isInOvertime(task.status))
+        return event(`has not passed its health check on ${node}${why}`, true);
       return {
         ...event(describeWait(task, err, node), true),
         isWaiting: state === "PENDING" || state === "NEW",

@@ -15,7 +15,7 @@ import {
 } from "@swarmkit/spec/local-data-operations";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { listMembers } from "@swarmkit/spec/pods";
-import { suggestSetting } from "@swarmkit/spec/problems";
+import { suggestSetting, suggestStartPeriod } from "@swarmkit/spec/problems";
 import { formatRevertCommand } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
@@ -233,6 +233,8 @@ async function advise(context: CommandContext, stack: string, kind: ErrorKind): 
     .flatMap((task) => suggestSetting(task) ?? []);
   if (setting !== undefined) return `${setting}; then adopt again`;
   if (kind === "interrupted") return "adopt again when you are ready";
+  const [period] = tasks.flatMap((task) => suggestStartPeriod(task) ?? []);
+  if (period !== undefined) return `fix the cause and adopt again; ${period}`;
   return `fix the cause and adopt again${kind === "timeout" ? ", with a longer --timeout if it starts slowly" : ""}`;
 }
 

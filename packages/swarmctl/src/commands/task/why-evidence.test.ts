@@ -141,7 +141,7 @@ test("a starting task names its health check, the last output and the time left"
   const services = [aService("web", { meta: { updatedAt: secondsAgo(120) } })];
   const starting = fakeCluster({ nodes, services, tasks: [since(120, "STARTING")] });
   expect((await run("status", [], { ...starting, callEngine: () => ({ body }) })).stdout).toMatch(
-    /^error: web is down.*\nWhy .*health check.*\nLog .*\nLog +: \(health check failed: \*{3} is refused\)\nWhat/,
+    /^warning: web has not started.*\nWhy .*health check.*\nLog .*\nLog +: \(health check failed: \*{3} is refused\)\nWhat/,
   );
   const healthcheck = { test: ["CMD", "hush"], startPeriod: { seconds: 60 } };
   const task = since(120, "STARTING", { spec: { container: { healthcheck } } });

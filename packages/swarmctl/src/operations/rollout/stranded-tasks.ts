@@ -1,11 +1,11 @@
 // Ends a wait for a task that can run only on a node that is down or unfit, that awaits a choice of its data, or that stays
-// unrouted, because no manager will ever replace it.
+// unrouted or in overtime, because no manager will replace it.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { fromDuration, isCurrent, isGlobal, isUpdateUnderWay } from "@swarmkit/spec";
 import { findDownNodes } from "@swarmkit/spec/deployments";
 import { judgeFitness } from "@swarmkit/spec/fitness";
-import { isUnrouted } from "@swarmkit/spec/health";
+import { isInOvertime, isUnrouted } from "@swarmkit/spec/health";
 import {
   isAwaitingLostNode,
   isAwaitingNode,
@@ -33,6 +33,8 @@ const healthIntervalMs = 30_000;
 export class StrandedTasks {
   /** When the wait ends, by task ID. The empty ID stands for a global service. */
   #deadlines: ReadonlyMap<string, number> = new Map();
+  /** The tasks whose health check may have failed because of another service, and so gets another interval after it. */
+  readonly #excused = new Set<string>();
   /** Why the last verdict waits for a node or for a choice. */
   obstacle: string | undefined;
 
@@ -67,12 +69,19 @@ export class StrandedTasks {
       if (isAwaitingNode(task) && hasReason(task.status.err, "constraints"))
         this.obstacle ??= `${placeName(task, isByNode)} ${task.status.err}`;
       // An update in progress reaches its own result.
-      const isUnhealthy = isUnrouted(task) && view.isUpToDate(task) && !isUpdateUnderWay(service);
-      if (obstacle === undefined && (!isUnhealthy || awaitsOthers)) continue;
+      const isLate = isInOvertime(task.status) && service.jobStatus === undefined;
+      const isUnhealthy =
+        (isLate || isUnrouted(task)) && view.isUpToDate(task) && !isUpdateUnderWay(service);
+      if (obstacle === undefined && (!isUnhealthy || awaitsOthers)) {
+        if (isUnhealthy) this.#excused.add(task.id);
+        continue;
+      }
       const delayMs = obstacle ? findReplacementDelayMs(task, service) : findCheckIntervalMs(task);
       const deadlineMs = known.get(task.id) ?? nowMs + delayMs + graceMs;
-      const why = `${placeName(task, isByNode)} ${obstacle ?? `stays unhealthy (${task.status.err})`}`;
-      if (nowMs >= deadlineMs || awaitsChoice(task))
+      const health = isLate ? "has never passed its health check" : "stays unhealthy";
+      const why = `${placeName(task, isByNode)} ${obstacle ?? `${health} (${task.status.err})`}`;
+      const hasHadTime = isLate && !obstacle && !this.#excused.has(task.id);
+      if (nowMs >= deadlineMs || awaitsChoice(task) || hasHadTime)
         return {
           kind: obstacle ? "stranded" : "unhealthy",
           why,

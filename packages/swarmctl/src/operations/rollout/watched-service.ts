@@ -2,6 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isUpdateUnderWay } from "@swarmkit/spec";
+import { isInOvertime } from "@swarmkit/spec/health";
 import type { WayBack } from "@swarmkit/spec/problems";
 import { CrashWatch } from "./crash-watch.ts";
 import type { Verdict } from "./judge.ts";
@@ -48,12 +49,14 @@ export class WatchedService {
     return (verdict.kind === "under-way" ? verdict.checkAtMs : undefined) ?? Infinity;
   }
 
-  /** Whether a node is pulling the image or waiting for the health check, with no crashes so far. */
+  /** Whether a node is pulling the image or waiting for the health check, with no crashes or overtime so far. */
   get isStarting(): boolean {
     if (this.#crashes?.isCrashing === true) return false;
     return (this.#progress.instances?.pending ?? []).some(
-      ({ status: { state } }) =>
-        compareTaskStates(state, "ASSIGNED") >= 0 && compareTaskStates(state, "STARTING") <= 0,
+      ({ status }) =>
+        compareTaskStates(status.state, "ASSIGNED") >= 0 &&
+        compareTaskStates(status.state, "STARTING") <= 0 &&
+        !isInOvertime(status),
     );
   }
 

@@ -2,11 +2,13 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted, toDuration } from "@swarmkit/spec";
+import { isInOvertime } from "@swarmkit/spec/health";
 import { formatDuration } from "@swarmkit/spec/parse";
 import {
   adviseOnHostData,
   adviseWayBack,
   suggestSetting,
+  suggestStartPeriod,
   type WayBack,
 } from "@swarmkit/spec/problems";
 import { findHookObstacle } from "@swarmkit/spec/releases";
@@ -83,15 +85,7 @@ export function endOf(
     [remedy, describeWayBack(advice)?.remedy ?? []].flat().join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   const setting = lastCrash && suggestSetting(lastCrash);
-  const quoted = "why" in verdict ? verdict.why : "";
-  const cause = tasks.findLast(({ status: { err } }) => err !== "" && quoted.includes(err));
-  const onHost = cause && adviseOnHostData(cause);
-  const advise = (remedy: string): string => {
-    if (onHost === undefined) return setting ? `${setting}; ${remedy}` : remedy;
-    // Only a path that is missing may be a mistake in the service.
-    const orFix = quoted.includes("does not exist") ? `; if the path is wrong, ${remedy}` : "";
-    return `${onHost}; then repeat this command${orFix}`;
-  };
+  const advise = (remedy: string): string => addKnownCause(remedy, verdict, advice);
   const error = (kind: ErrorKind, outcome: string, why: string, remedy: string): CliError =>
     new CliError(kind, { what: `${subject} ${outcome}`, why, remedy: advise(remedy) });
   switch (verdict.kind) {
@@ -109,10 +103,10 @@ export function endOf(
         ? `${subject} its update is paused`
         : `the update of ${subject} is paused`;
       const { remedy, action } = adviseOnPaused(verdict, name, advice);
-      const first = action && advise(remedy) === remedy ? { action } : {};
+      const first = action && advise(remedy).startsWith(remedy) ? { action } : {};
       return new CliError("not-converged", {
         what,
-        why: verdict.why,
+        why: goesOn(verdict) ? `${verdict.why}; the task goes on starting` : verdict.why,
         remedy: advise(remedy),
         ...first,
       });
@@ -135,6 +129,11 @@ export function endOf(
       );
     }
     case "unhealthy": {
+      if (goesOn(verdict)) {
+        const why = `${verdict.why}; the task goes on starting, and gets traffic once the check passes`;
+        const remedy = `run 'swarmctl service logs -f ${name}' to see whether it is still starting or is broken`;
+        return error("not-converged", "has a task that has not started", why, remedy);
+      }
       const fix = `run 'swarmctl task why ${name}' and fix the cause`;
       const remedy = `${orBack(fix)}; the task gets traffic again when its health check passes`;
       return error("not-converged", "has an unhealthy task", verdict.why, remedy);
@@ -155,6 +154,30 @@ export function endOf(
       );
     }
   }
+}
+
+/** Whether the task that has ended the wait may still pass its health check. */
+function goesOn(verdict: Verdict): boolean {
+  const task = "why" in verdict && verdict.kind !== "rolled-back" ? verdict.task : undefined;
+  return task !== undefined && isInOvertime(task.status);
+}
+
+function addKnownCause(
+  remedy: string,
+  verdict: Verdict,
+  { lastCrash, tasks = [] }: Advice,
+): string {
+  const quoted = "why" in verdict ? verdict.why : "";
+  const cause = tasks.findLast(({ status: { err } }) => err !== "" && quoted.includes(err));
+  const onHost = cause && adviseOnHostData(cause);
+  if (onHost !== undefined) {
+    // Only a path that is missing may be a mistake in the service.
+    const orFix = quoted.includes("does not exist") ? `; if the path is wrong, ${remedy}` : "";
+    return `${onHost}; then repeat this command${orFix}`;
+  }
+  const blamed = ("why" in verdict ? verdict.task : undefined) ?? lastCrash;
+  const period = blamed && !goesOn(verdict) && suggestStartPeriod(blamed);
+  return [lastCrash && suggestSetting(lastCrash), remedy, period].filter(Boolean).join("; ");
 }
 
 /** Formats a timeout without trailing zero units: `5m` rather than `5m0s`. */

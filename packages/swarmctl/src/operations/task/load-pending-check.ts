@@ -1,6 +1,7 @@
 // A task's status says nothing about a health check until that has passed or failed for good, so this asks the engine.
 import type { Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { isInOvertime } from "@swarmkit/spec/health";
 import { excerptWaitMsMax, type PendingCheck } from "@swarmkit/spec/problems";
 import { stripColors } from "@swarmkit/spec/text";
 import { skipFailure } from "../../client/rpc-error.ts";
@@ -30,7 +31,13 @@ export async function loadPendingCheck(
   context: CommandContext,
   task: Task,
 ): Promise<PendingCheck | undefined> {
-  if (task.status.state !== "STARTING" || (await hasUserRole(context, "viewer"))) return undefined;
+  // In overtime, the task's error quotes the check.
+  if (
+    task.status.state !== "STARTING" ||
+    isInOvertime(task.status) ||
+    (await hasUserRole(context, "viewer"))
+  )
+    return undefined;
   const { client, pause } = context;
   const over = new AbortController();
   const call = {

@@ -5,8 +5,9 @@ import { type Problem, receiverProblemId } from "@swarmkit/spec/problems";
 import { keepAction } from "@swarmkit/spec/text";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
+import { withoutHealthOutput } from "../model/masking/task-text.ts";
 import type { Verdict } from "../problems/problem-scan.ts";
-import { listRecords, putRecord, removeRecord } from "../records/records.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
 import type { Batch, WriteTransaction } from "../store/types.ts";
 import {
   type Notice,
@@ -38,6 +39,7 @@ export class Announcer {
   /** A receiver is not told of its own failure, which could only arrive once it is over. */
   readonly #ownProblemId: string;
   readonly #delayMs: Millis;
+  readonly #getsOutput: boolean;
   readonly #ids: IdSource;
   /** Problems that are not open yet. A short absence does not restart their delay. */
   readonly #candidates = new Map<string, { readonly firstAt: Millis; readonly lastAt: Millis }>();
@@ -45,10 +47,11 @@ export class Announcer {
   readonly #closed = new Map<string, { readonly at: Millis; readonly quietMs: Millis }>();
   #groupEndsAt: Millis | undefined;
 
-  constructor({ id, periodMs }: ReceiverRecord, ids: IdSource) {
+  constructor({ id, logLines, periodMs }: ReceiverRecord, ids: IdSource) {
     this.#prefix = `${id}/`;
     this.#ownProblemId = receiverProblemId(id);
     this.#delayMs = periodMs;
+    this.#getsOutput = logLines;
     this.#ids = ids;
   }
 
@@ -59,10 +62,10 @@ export class Announcer {
     const closing = [...open].filter(([key, { quietMs }]) =>
       this.#isOver(key, verdicts.get(key), quietMs, now),
     );
-    const opening = this.#findDue(verdicts, open, now).slice(
-      0,
-      Math.max(0, openProblemsMax - open.size),
-    );
+    const opening = [
+      ...findWorsened(verdicts, open),
+      ...this.#findDue(verdicts, open, now).slice(0, Math.max(0, openProblemsMax - open.size)),
+    ];
     for (const [key, { at }] of this.#closed) if (now - at > flappingMs) this.#closed.delete(key);
     if (closing.length + opening.length === 0) {
       this.#groupEndsAt = undefined;
@@ -114,7 +117,9 @@ export class Announcer {
     store.update((tx) => {
       const notices: Notice[] = [];
       for (const [key, problem] of opening) {
-        const notice = toNotice(problem, this.#ids(), wallNow);
+        const known = findRecord(tx, openProblemRecords, this.#prefix + key);
+        const { id, openedAt } = known?.notices[0] ?? { id: this.#ids(), openedAt: wallNow };
+        const notice = toNotice(this.#getsOutput ? problem : withoutOutput(problem), id, openedAt);
         const earlierMs = this.#closed.get(key)?.quietMs ?? 0;
         const quietMs = Math.max(
           2 * this.#delayMs,
@@ -122,7 +127,7 @@ export class Announcer {
         );
         putRecord(tx, openProblemRecords, this.#prefix + key, {
           notices: [notice],
-          quietMs,
+          quietMs: known?.quietMs ?? quietMs,
         });
         notices.push(notice);
       }
@@ -137,6 +142,43 @@ export class Announcer {
     });
     return true;
   }
+}
+
+/** An outage's rank only rises while it is open, so it is announced three times at most, however it flickers. */
+function findWorsened(
+  verdicts: ReadonlyMap<string, Verdict>,
+  open: ReadonlyMap<string, OpenProblemRecord>,
+): readonly (readonly [string, Problem])[] {
+  const rank = (isWaiting: boolean | undefined, severity: Notice["severity"]): number =>
+    isWaiting ? Number(severity === "error") : 2;
+  return [...open].flatMap(
+    ([
+      key,
+      {
+        notices: [told],
+      },
+    ]) => {
+      const problem = verdicts.get(key);
+      if (told === undefined || typeof problem !== "object") return [];
+      const isWorse = rank(isWait(problem), problem.severity) > rank(told.isWaiting, told.severity);
+      // A wait that has only lasted long counts as a failure too.
+      const isNews =
+        told.title !== shorten(problem.title) ||
+        told.reasons[0]?.remedy !== shorten(problem.reasons[0]?.remedy ?? "");
+      return isWorse && isNews ? [[key, problem] as const] : [];
+    },
+  );
+}
+
+/** An outage has the code of its cause, if anything has failed. */
+function isWait({ code }: Pick<Problem, "code">): boolean {
+  return code === "service-down";
+}
+
+/** What a health check, sidecar or step has printed is as private as a log. */
+function withoutOutput(problem: Problem): Problem {
+  const reasons = problem.reasons.map((it) => ({ ...it, why: withoutHealthOutput(it.why) }));
+  return { ...problem, reasons };
 }
 
 export function toClosed(
@@ -168,7 +210,7 @@ export function queueMessage(
 }
 
 function toNotice(
-  { kind, name, reasons, severity, taskId, title }: Problem,
+  { code, kind, name, reasons, severity, taskId, title }: Problem,
   id: string,
   openedAt: Millis,
 ): Notice {
@@ -182,6 +224,7 @@ function toNotice(
     severity,
     title: shorten(title),
     reasons: kept,
+    ...(isWait({ code }) && { isWaiting: true }),
     ...(taskId !== "" && { taskId }),
     openedAt,
     closedAt: 0,

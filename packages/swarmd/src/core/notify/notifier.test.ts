@@ -174,12 +174,13 @@ describe("a service with one task", () => {
   });
 
   test.each([
-    [engineError, "is waiting for Docker Engine on n0"],
-    [{ state: "PREPARING" }, "is PREPARING on n0"],
-    [{ state: "SHUTDOWN" }, "is not running on any node"],
-  ] as const)("becomes a problem if it stays at %j", (status, title) => {
+    [engineError, "is waiting for Docker Engine on n0", 1],
+    // These begin as a wait, and are announced again when waiting no longer helps.
+    [{ state: "PREPARING" }, "has not started on n0", 2],
+    [{ state: "SHUTDOWN" }, "is not running on any node", 2],
+  ] as const)("becomes a problem if it stays at %j", (status, title, count) => {
     const { last, report } = start();
-    expect(report(status, 12 * minuteMs)).toEqual(["+db"]);
+    expect(report(status, 12 * minuteMs)).toEqual(Array(count).fill("+db"));
     expect(last()?.title).toContain(title);
   });
 

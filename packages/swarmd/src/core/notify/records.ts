@@ -55,7 +55,7 @@ export function urlSecretOf(receiverId: string): string {
 export type Resolution =
   "recovered" | "removed" | "stopped" | "settled" | "restored" | "superseded";
 
-/** One occurrence of a problem. It keeps the words with which it opened. */
+/** One occurrence of a problem. It keeps the words with which it was last announced. */
 export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reasons"> {
   readonly severity: Problem["severity"] | "info";
   readonly id: string;
@@ -64,6 +64,8 @@ export interface Notice extends Pick<Problem, "kind" | "name" | "title" | "reaso
   readonly closedAt: number;
   /** Absent while the problem is open, and if an earlier release has closed it. */
   readonly resolution?: Resolution;
+  /** Set for an outage in which nothing has failed, which is announced again if it gets worse. */
+  readonly isWaiting?: boolean;
   /** The task whose log a receiver may ask for. The lines are read at each delivery, and never stored. */
   readonly taskId?: string;
   /** Set if the notice reports a deployment instead of a problem. Such a notice never closes. */

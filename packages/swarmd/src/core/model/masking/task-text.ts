@@ -19,7 +19,7 @@ const databasePrefix = /^keeps [\w ,]+ database in \/.*?, which is in no mount/;
 /** The phrases by which swarmctl chooses a remedy (`explain-failure.ts`) and driver options are found. */
 const phrases = new RegExp(
   [
-    "no space left on device|disk quota exceeded|out of memory|did not start within",
+    "no space left on device|disk quota exceeded|out of memory|did not start within|did not accept connections",
     "failed to mount local volume(?:: mount)?|(?:error parsing )?mount device url|failed to unescape device URL",
     "(?<=^|: )network(?= \\S+ (?:cannot be made here|is encrypted))|cannot be made here|is encrypted",
     "its subnet overlaps a Docker network on this node",
