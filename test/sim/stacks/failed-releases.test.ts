@@ -370,3 +370,14 @@ test("a version that ran without listening is not called rejected", async () => 
   const remedy = expect.stringMatching(/^run 'swarmctl task logs \w+' to see whether it listens/);
   expect(list()).toMatchObject([{ reasons: [{ remedy, action: { kind: "task-logs" } }] }]);
 });
+
+test("a late task that a paused update withdraws is not said to go on starting", async () => {
+  const service = "deploy: {update_config: {order: start-first, failure_action: pause}}";
+  const { deploy, states, world } = await startSafe({ service });
+  await deploy("good-1");
+  const { stderr } = await deploy("slow-900");
+  world.advance(minuteMs);
+  expect(states("slow")).toEqual(["FAILED"]);
+  expect(stderr).not.toContain("goes on starting");
+  expect(stderr).toContain("start_period");
+});

@@ -2,7 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isAvailable, isInOvertime } from "../health.ts";
-import { isEqual, isTaskDirty, isUpdatePaused, shortenImageName } from "../index.ts";
+import { isEqual, isTaskDirty, isUpdatePaused, isWanted, shortenImageName } from "../index.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
 import { findHoldReason, findHookObstacle, revisionRecords } from "../releases/index.ts";
 import { listWrites } from "../releases/update-rules.ts";
@@ -50,7 +50,7 @@ export function explainUpdate(
       const why = `the ${version} version has passed its health check, but only after the ${change} had paused`;
       return [{ why, ...advise({ kind: "resume", name }, (run) => `run ${run} to finish it`) }];
     }
-    const isLate = failed !== undefined && isInOvertime(failed.status);
+    const isLate = failed !== undefined && isInOvertime(failed.status) && isWanted(failed);
     const image = shortenImageName(service.spec.task.container?.image ?? "");
     const outcome = isLate ? `(${image}) ${describeOvertime(failed, nowMs)}` : end;
     const why = outcome ? `the ${version} version ${outcome}` : message || `${change} paused`;

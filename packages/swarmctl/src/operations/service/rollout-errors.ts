@@ -7,6 +7,7 @@ import { formatDuration } from "@swarmkit/spec/parse";
 import {
   adviseOnHostData,
   adviseWayBack,
+  placeOf,
   suggestSetting,
   suggestStartPeriod,
   type WayBack,
@@ -106,7 +107,7 @@ export function endOf(
       const first = action && advise(remedy).startsWith(remedy) ? { action } : {};
       return new CliError("not-converged", {
         what,
-        why: goesOn(verdict) ? `${verdict.why}; the task goes on starting` : verdict.why,
+        why: goesOn(verdict, tasks) ? `${verdict.why}; the task goes on starting` : verdict.why,
         remedy: advise(remedy),
         ...first,
       });
@@ -129,7 +130,7 @@ export function endOf(
       );
     }
     case "unhealthy": {
-      if (goesOn(verdict)) {
+      if (goesOn(verdict, tasks)) {
         const why = `${verdict.why}; the task goes on starting, and gets traffic once the check passes`;
         const remedy = `run 'swarmctl service logs -f ${name}' to see whether it is still starting or is broken`;
         return error("not-converged", "has a task that has not started", why, remedy);
@@ -157,9 +158,13 @@ export function endOf(
 }
 
 /** Whether the task that has ended the wait may still pass its health check. */
-function goesOn(verdict: Verdict): boolean {
+function goesOn(verdict: Verdict, tasks: readonly Task[]): boolean {
   const task = "why" in verdict && verdict.kind !== "rolled-back" ? verdict.task : undefined;
-  return task !== undefined && isInOvertime(task.status);
+  if (task === undefined || !isInOvertime(task.status) || !isWanted(task)) return false;
+  // A paused update is about to withdraw a task that has started beside its predecessor.
+  const isBeside = (it: Task): boolean =>
+    it.id !== task.id && isWanted(it) && placeOf(it) === placeOf(task);
+  return verdict.kind !== "paused" || !tasks.some(isBeside);
 }
 
 function addKnownCause(
@@ -176,7 +181,7 @@ function addKnownCause(
     return `${onHost}; then repeat this command${orFix}`;
   }
   const blamed = ("why" in verdict ? verdict.task : undefined) ?? lastCrash;
-  const period = blamed && !goesOn(verdict) && suggestStartPeriod(blamed);
+  const period = blamed && !goesOn(verdict, tasks) && suggestStartPeriod(blamed);
   return [lastCrash && suggestSetting(lastCrash), remedy, period].filter(Boolean).join("; ");
 }
 
