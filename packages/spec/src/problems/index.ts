@@ -1,5 +1,4 @@
-// Explains what is wrong with tasks, services, nodes and certificates, and what to do. The CLI, the UIs and
-// notifications share these words.
+// Explains what is wrong in a swarm and what to do, in the words that the CLI, the UIs and notifications share.
 
 export { judgeFloatingIp } from "./detect-floating-ip.ts";
 export { receiverProblemId } from "./detect-receivers.ts";
