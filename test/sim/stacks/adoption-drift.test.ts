@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { DeployWorld } from "./deploy-world.ts";
 
-const image = { Image: "box", Entrypoint: ["init"], User: "app", WorkingDir: "/app/" };
+const Healthcheck = { Test: ["CMD-SHELL", "curl :3000"] };
+const image = { Image: "box", Entrypoint: ["init"], User: "app", WorkingDir: "/app/", Healthcheck };
 
 /** Plans the adoption of a running service `web` and a finished service `seed`. */
 function plan(keys: object, recorded: object, seed: object = {}, volumes: string[] = []) {
@@ -27,9 +28,9 @@ function plan(keys: object, recorded: object, seed: object = {}, volumes: string
       return replicas.length > 0 ? [...replicas, listed[1]] : listed;
     if (!path.endsWith("/json")) return [];
     const all = { ...image, ReadonlyRootfs: false, ...(path.includes("web") && recorded) };
-    const { ReadonlyRootfs, ...Config } = all;
+    const { ReadonlyRootfs, Health, ...Config } = all;
     const ids = path.startsWith("/images/") ? { Id: "id" } : { Image: "id" };
-    return { ...ids, Config, HostConfig: { ReadonlyRootfs }, State: { ExitCode: 0 } };
+    return { ...ids, Config, HostConfig: { ReadonlyRootfs }, State: { ExitCode: 0, Health } };
   };
   class World extends DeployWorld {
     protected override extendHandlers(handlers: Handlers): Handlers {
@@ -83,6 +84,21 @@ test.each([
   const { exitCode, stderr, stdout } = await plan({}, {}, { scale });
   expect(exitCode, stderr).toBe(0);
   expect(stdout.match(/\w+(?=\W+has exited under Compose)/g)).toEqual(names);
+});
+
+test.each([
+  ["unhealthy", undefined, true],
+  ["unhealthy", { test: "curl :3000", start_period: "10m" }, true],
+  ["starting", undefined, true],
+  ["healthy", undefined, false],
+  ["unhealthy", { disable: true }, false],
+  ["unhealthy", { test: "curl :8000" }, false],
+  ["unhealthy", { timeout: "1m" }, false],
+])("a failing %s container with the check %j is refused: %s", async (Status, healthcheck, is) => {
+  const Health = { Status, Log: [{ ExitCode: 7 }] };
+  const { exitCode, stderr } = await plan({ healthcheck }, { Health });
+  expect(exitCode, stderr).toBe(Number(is));
+  expect(/shop-web-1: its health check is failing.*disable: true/s.test(stderr)).toBe(is);
 });
 
 test("the advice for replicas with anonymous volumes leads to an adoption", async () => {

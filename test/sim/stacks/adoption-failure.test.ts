@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { suspensionLeaseMs } from "../../../packages/spec/src/local-data/compose-projects.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { present } from "../engine/present.ts";
 import { crashingCommand, DeployWorld } from "./deploy-world.ts";
 
 const Labels = {
@@ -53,4 +54,33 @@ test.each([false, true])("the node has removed the project's containers: %s", as
   expect(exitCode).toBe(7);
   expect(world.view.find("service", { by: "all" })).toHaveLength(isLost ? 1 : 0);
   expect(world.swarm.now - world.renewedAt).toBeLessThan(suspensionLeaseMs);
+});
+
+test.each([
+  [0, 1],
+  [150_000, 2],
+])("beside a service that starts for %i ms, %i unhealthy tasks end it", async (slowMs, count) => {
+  const world = new World(1, [{ id: "one" }]);
+  const agent = present(world.swarm.agents.get("one"), "the agent");
+  const startMs = world.swarm.now;
+  const ailing = new Set(["shop_web", "shop_db"]);
+  agent.conduct.ailing = ailing;
+  let failures = 0;
+  world.onStep = () => {
+    const elapsedMs = world.swarm.now - startMs;
+    if (elapsedMs >= slowMs) ailing.delete("shop_db");
+    if (elapsedMs < (failures + 1) * 90_000) return;
+    for (const [id, { state, task }] of agent.tasks) {
+      if (state !== "STARTING" || task.serviceAnnotations.name !== "shop_web") continue;
+      agent.setError(id, "unhealthy container: refused");
+      agent.exit(id, "FAILED");
+      failures += 1;
+    }
+  };
+  const { exitCode, stderr } = await world.run({
+    line: "stack deploy --adopt --lenient shop",
+    files: { "compose.yaml": "services: {web: {image: box}, db: {image: box}}" },
+  });
+  expect(stderr).toContain("back as it was: service shop_web is down: its health check has failed");
+  expect([exitCode, failures]).toEqual([7, count]);
 });

@@ -18,6 +18,8 @@ export const wireTexts = {
   ) as WireText,
   startFailed: define("^starting container failed") as WireText,
   startOverdue: define("it did not pass its health check in time") as WireText,
+  /** A container or a process. */
+  unhealthy: define("unhealthy {}") as WireText,
   imageMissing: define("No such image: {}") as WireText,
   addressHeld: define("^address {} is held for {}: {}") as WireText,
   keepalivedMissing: define("^keepalived is not installed") as WireText,

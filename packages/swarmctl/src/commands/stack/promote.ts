@@ -42,7 +42,7 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
       { serviceId, otherServiceIds, force },
       force ? ["partial-release"] : [],
     );
-    const wait = new StackWait(context, flags.quiet === true, context.timeoutMs, stack);
+    const wait = new StackWait(context, flags.quiet === true, context.timeoutMs, { stack });
     for (const service of await findStackServices(context, stack)) {
       if (!held.some(({ id }) => id === service.id)) continue;
       // An older manager promotes one service for each request.

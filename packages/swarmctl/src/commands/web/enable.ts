@@ -167,7 +167,7 @@ async function awaitWeb(
   isQuiet: boolean,
 ): Promise<void> {
   const before = await context.client.call("ListTasks", { filters: { serviceIds: [service.id] } });
-  const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops: true });
+  const watch = await ServicesWatch.open(context, { isQuiet, crashLimit: "loop" });
   watch.add({ service, sinceIndex: service.meta.version.index, isRollback: false });
   const failure = await watch.until(new Set([webName])).catch((error: unknown) => {
     throw explainInterruptedWait(error, webName);

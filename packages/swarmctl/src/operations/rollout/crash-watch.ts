@@ -4,6 +4,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isOfThisRun, isWanted, restartDelay } from "@swarmkit/spec";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { shortenPortError } from "@swarmkit/spec/problems";
+import { wireTexts } from "@swarmkit/spec/text";
 import { toMs } from "../../format/time.ts";
 import { findPrevious } from "./count-instances.ts";
 import type { Verdict } from "./judge.ts";
@@ -26,7 +27,19 @@ interface Streak {
   readonly sinceMs: number;
 }
 
+/** What ends a wait. `first-unhealthy` is for a command that can return to containers that worked, while nothing serves. */
+export type CrashLimit = "loop" | "first-unhealthy";
+
+interface Moment {
+  readonly nowMs: number;
+  /** Time before this does not count toward a loop. */
+  readonly excusedUntilMs: number;
+  /** Another service is rolling out, and a health check may have failed because of that. */
+  readonly awaitsOthers: boolean;
+}
+
 export class CrashWatch {
+  readonly #limit: CrashLimit;
   /** By slot, or by node for global services. */
   readonly #streaks = new Map<number | string, Streak>();
   /** IDs of the tasks that had crashed at the last check. Undefined before the first check. */
@@ -34,6 +47,10 @@ export class CrashWatch {
   /** For each task that is running after a crash, the time at which it counts as stable. */
   #provenAt: ReadonlyMap<string, number> = new Map();
   #lastCrash: Task | undefined;
+
+  constructor(limit: CrashLimit) {
+    this.#limit = limit;
+  }
 
   /** Whether a task has crashed and no replacement is stable yet. */
   get isCrashing(): boolean {
@@ -45,11 +62,11 @@ export class CrashWatch {
     return this.#lastCrash;
   }
 
-  /** Adjusts the verdict for crashes. Time before `excusedUntilMs` does not count toward a loop. */
+  /** Adjusts the verdict for crashes. */
   judge(
     view: ServiceView,
     { verdict, places }: Progress,
-    { nowMs, excusedUntilMs }: { readonly nowMs: number; readonly excusedUntilMs: number },
+    { nowMs, excusedUntilMs, awaitsOthers }: Moment,
   ): Verdict {
     const { service } = view;
     if (service === undefined) return verdict;
@@ -57,6 +74,10 @@ export class CrashWatch {
     const provenAtMs = this.#noteRestarts(service, places, isCrash, nowMs);
     const fresh = this.#noteCrashes(places, isCrash, nowMs);
     if (verdict.kind !== "under-way" && verdict.kind !== "done") return verdict;
+    const task = fresh.length > 0 && !awaitsOthers ? this.#lastCrash : undefined;
+    // The task has used up its start period and retries, and each replacement would take as long.
+    if (this.#limit === "first-unhealthy" && task && wireTexts.unhealthy.parse(task.status.err))
+      return { kind: "failed", why: `its health check has failed (${task.status.err})`, task };
     const loopMs = Math.max(loopMsMin, monitorMs(service));
     const loop = fresh.find(
       ({ count, sinceMs }) =>

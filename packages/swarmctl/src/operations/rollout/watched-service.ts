@@ -4,7 +4,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isUpdateUnderWay } from "@swarmkit/spec";
 import { isInOvertime } from "@swarmkit/spec/health";
 import type { WayBack } from "@swarmkit/spec/problems";
-import { CrashWatch } from "./crash-watch.ts";
+import { type CrashLimit, CrashWatch } from "./crash-watch.ts";
 import type { Verdict } from "./judge.ts";
 import { type Progress, Rollout, type RolloutOptions } from "./rollout.ts";
 import type { ServiceView } from "./service-view.ts";
@@ -28,11 +28,11 @@ export class WatchedService {
   readonly #crashes: CrashWatch | undefined;
   #progress: Progress = unknown({ kind: "under-way" });
 
-  constructor(service: Service, options: RolloutOptions, detectsCrashLoops: boolean) {
+  constructor(service: Service, options: RolloutOptions, crashLimit: CrashLimit | undefined) {
     this.id = service.id;
     this.name = service.spec.annotations.name;
     this.#rollout = new Rollout(options);
-    this.#crashes = detectsCrashLoops ? new CrashWatch() : undefined;
+    this.#crashes = crashLimit && new CrashWatch(crashLimit);
   }
 
   get progress(): Progress {
@@ -70,13 +70,13 @@ export class WatchedService {
 
   /** Crashes before `excusedUntilMs` do not count toward a crash loop. */
   look(nowMs: number, excusedUntilMs: number): Progress {
-    const { view } = this;
+    const { awaitsOthers, view } = this;
     this.hasChanged = false;
     if (view === undefined) {
       this.#progress = unknown({ kind: "removed" });
     } else {
-      const progress = this.#rollout.look(view, nowMs, this.awaitsOthers);
-      const verdict = this.#crashes?.judge(view, progress, { nowMs, excusedUntilMs });
+      const progress = this.#rollout.look(view, nowMs, awaitsOthers);
+      const verdict = this.#crashes?.judge(view, progress, { nowMs, excusedUntilMs, awaitsOthers });
       this.#progress = { ...progress, verdict: verdict ?? progress.verdict };
     }
     return this.#progress;

@@ -33,8 +33,10 @@ export async function awaitServices(
   if (names[0] === undefined) return;
   try {
     // Other services are awaited indefinitely, as with Docker.
-    const detectsCrashLoops = services.every(({ spec }) => isGateway(spec.annotations));
-    const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops });
+    const crashLimit = services.every(({ spec }) => isGateway(spec.annotations))
+      ? "loop"
+      : undefined;
+    const watch = await ServicesWatch.open(context, { isQuiet, crashLimit });
     for (const service of services)
       watch.add({
         service,

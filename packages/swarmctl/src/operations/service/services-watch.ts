@@ -7,6 +7,7 @@ import type { NamesById } from "../../format/names.ts";
 import { describeWaiting } from "../../format/rollout.ts";
 import type { CommandContext } from "../command/context.ts";
 import { loadNodeNames } from "../load-names.ts";
+import type { CrashLimit } from "../rollout/crash-watch.ts";
 import type { Verdict } from "../rollout/judge.ts";
 import { PortReporter } from "../rollout/port-reporter.ts";
 import { ServiceView } from "../rollout/service-view.ts";
@@ -17,7 +18,8 @@ import { RolloutOutput } from "./rollout-output.ts";
 
 export interface WatchOptions {
   readonly isQuiet: boolean;
-  readonly detectsCrashLoops: boolean;
+  /** Without one, a service that crashes is awaited indefinitely. */
+  readonly crashLimit: CrashLimit | undefined;
   /** Set if the services are promoted and rolled back together. */
   readonly stack?: string | undefined;
 }
@@ -70,7 +72,7 @@ export class ServicesWatch {
     if (this.#services.has(service.id)) return;
     const nowMs = this.#context.now();
     const options = { ...added, nodeNames: this.#nodeNames, nowMs };
-    const watched = new WatchedService(service, options, this.#options.detectsCrashLoops);
+    const watched = new WatchedService(service, options, this.#options.crashLimit);
     this.#services.set(service.id, watched);
   }
 

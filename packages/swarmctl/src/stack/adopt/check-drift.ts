@@ -4,6 +4,7 @@ import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type { ContainerSpec, ServiceSpec } from "@swarmkit/proto/types";
+import { fromDuration } from "@swarmkit/spec";
 import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
 import { listParts } from "@swarmkit/spec/pods";
@@ -21,6 +22,8 @@ interface Config {
   readonly Entrypoint?: readonly string[] | null;
   readonly User?: string;
   readonly WorkingDir?: string;
+  /** The timeout is in nanoseconds. */
+  readonly Healthcheck?: { readonly Test?: readonly string[]; readonly Timeout?: number } | null;
 }
 
 interface Inspected {
@@ -32,11 +35,19 @@ interface Inspected {
       Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
     > | null;
   };
-  readonly State: { readonly ExitCode: number };
+  readonly State: {
+    readonly ExitCode: number;
+    readonly Health?: {
+      readonly Status: "starting" | "healthy" | "unhealthy";
+      readonly Log?: readonly { readonly ExitCode: number }[] | null;
+    } | null;
+  };
 }
 
 /** Compose adds these from the Docker client's configuration. */
 const proxyVariable = /^(https?|ftp|all|no)_proxy$/i;
+/** Docker's default timeout of a health check. */
+const checkTimeoutMs = 30_000;
 
 export async function checkDrift(
   context: CommandContext,
@@ -59,6 +70,10 @@ export async function checkDrift(
       const actual = await inspect(`containers/${sample.Id}`);
       // With the containerd store, a rebuild can delete the image of a running container.
       const image = await inspect(`images/${actual.Image}`).catch(() => actual);
+      for (const container of own.filter(({ State }) => State === "running")) {
+        const found = container === sample ? actual : await inspect(`containers/${container.Id}`);
+        if (checkHealth(service, container, found, image.Config, problems)) break;
+      }
       const differences = listDifferences(service, actual, image.Config);
       if (differences.length > 0)
         problems.cannot(service.place, {
@@ -74,6 +89,41 @@ export async function checkDrift(
 
 function toSpec({ spec }: StackService): ServiceSpec {
   return getCodec("ServiceSpec").create(spec);
+}
+
+/** Compose sends traffic to a container whatever its health, but a task gets none until it passes. Returns whether it refused. */
+function checkHealth(
+  service: StackService,
+  container: ForeignContainer,
+  { Config: actual, State: { Health } }: Inspected,
+  image: Config,
+  problems: Problems,
+): boolean {
+  const isStarting = Health?.Status === "starting" && Boolean(Health.Log?.at(-1)?.ExitCode);
+  const isFailing = isStarting || Health?.Status === "unhealthy";
+  if (!isFailing || !keepsCheck(service, actual, image)) return false;
+  const name = containerName(container);
+  const first = isStarting ? "wait until it is healthy, or " : "";
+  problems.refuse(service.keyPlaces.get("healthcheck") ?? service.place, {
+    what: `cannot adopt container ${name}`,
+    why: `its health check is failing, and services.${service.key} would get no traffic until the same check passes`,
+    remedy: `${first}run 'docker inspect ${name}' on its node to see the check's output; if the application works, correct healthcheck.test in the Compose file, or set healthcheck: {disable: true}`,
+  });
+  return true;
+}
+
+function keepsCheck(service: StackService, actual: Config, image: Config): boolean {
+  const { healthcheck, image: wanted } = toSpec(service).task.container ?? {};
+  // The check of another image is unknown.
+  const isSameImage = service.build !== undefined || wanted === actual.Image;
+  const inherited = isSameImage ? image.Healthcheck?.Test : undefined;
+  const timeoutMs = healthcheck?.timeout ? fromDuration(healthcheck.timeout) : 0;
+  return (
+    isDeepStrictEqual(
+      healthcheck?.test.length ? healthcheck.test : inherited,
+      actual.Healthcheck?.Test,
+    ) && timeoutMs <= ((actual.Healthcheck?.Timeout ?? 0) / 1e6 || checkTimeoutMs)
+  );
 }
 
 /** Returns only names, because the values may be passwords. */

@@ -116,12 +116,10 @@ class Deployment {
     this.#lease = lease;
     const { stack } = prepared.plan;
     const hasWayBack = ofStack(prepared.input.present.services, stack).length > 0;
-    this.#wait = new StackWait(
-      context,
-      options.isQuiet,
-      given.timeoutMs,
-      hasWayBack ? stack : undefined,
-    );
+    this.#wait = new StackWait(context, options.isQuiet, given.timeoutMs, {
+      stack: hasWayBack ? stack : undefined,
+      isAdoption: options.takeOver !== undefined,
+    });
     this.#expected = new ExpectedSpecs(prepared.input);
   }
 

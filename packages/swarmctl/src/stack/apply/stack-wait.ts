@@ -9,6 +9,13 @@ import { explainEnd, explainInterruptedWait } from "../../operations/service/rol
 import { ServicesWatch, type WatchFailure } from "../../operations/service/services-watch.ts";
 import { nameOf } from "../present.ts";
 
+interface WaitOptions {
+  /** Set if a rollback of this stack would undo the changes. */
+  readonly stack?: string | undefined;
+  /** The application is down until the wait ends, and a failure returns to its Compose project. */
+  readonly isAdoption?: boolean;
+}
+
 export class StackWait {
   readonly #context: CommandContext;
   readonly #isQuiet: boolean;
@@ -16,8 +23,7 @@ export class StackWait {
   readonly #timeoutMs: number | undefined;
   /** By name, the services that were written or must be waited for. */
   readonly #added = new Map<string, Parameters<ServicesWatch["add"]>[0]>();
-  /** Set if a rollback of this stack would undo the changes. */
-  readonly #stack: string | undefined;
+  readonly #options: WaitOptions;
   #hasWritten = false;
   #watch: ServicesWatch | undefined;
 
@@ -25,9 +31,9 @@ export class StackWait {
     context: CommandContext,
     isQuiet: boolean,
     timeoutMs: number | undefined,
-    stack?: string,
+    options: WaitOptions = {},
   ) {
-    this.#stack = stack;
+    this.#options = options;
     this.#context = context;
     this.#isQuiet = isQuiet;
     this.#timeoutMs = timeoutMs;
@@ -73,7 +79,7 @@ export class StackWait {
         this.#hasWritten || ["paused", "rolled-back"].includes(failure.verdict.kind);
       const error = await explainEnd(this.#context, failure, this.#timeoutMs, {
         update: "'swarmctl stack deploy'",
-        stack: isUpdateSuspect ? this.#stack : undefined,
+        stack: isUpdateSuspect ? this.#options.stack : undefined,
       });
       if (!isTolerated(name) || error.kind !== "not-converged") throw error;
       this.#context.tell(`Warning: ${toPrintable(error.message)}\n`);
@@ -84,7 +90,9 @@ export class StackWait {
   async #findFailure(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
     if (this.#added.size === 0) return undefined;
     try {
-      const options = { isQuiet: this.#isQuiet, detectsCrashLoops: true, stack: this.#stack };
+      const { isAdoption, stack } = this.#options;
+      const crashLimit = isAdoption ? "first-unhealthy" : "loop";
+      const options = { isQuiet: this.#isQuiet, crashLimit, stack } as const;
       this.#watch ??= await ServicesWatch.open(this.#context, options);
       for (const added of this.#added.values()) this.#watch.add(added);
       return await this.#watch.until(names);
