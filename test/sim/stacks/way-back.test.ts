@@ -197,6 +197,45 @@ describe("after an automatic rollback", () => {
   });
 });
 
+describe("a failed deployment accounts for its other services", () => {
+  const slowly = "replicas: 3, update_config: {delay: 20s";
+  const paused = `${slowly}, failure_action: pause}`;
+  const blocked = "placement: {constraints: [node.id==none]}";
+
+  test.each([
+    ["exit-1", "good-2", `${slowly}}`, 8, "web", ["updated: shop_worker"]],
+    ["exit-1", "slow-60", "", 8, "web", ["updated: shop_worker"]],
+    ["exit-1", "exit-1", "", 8, "web", ["rolled back: shop_worker"]],
+    [
+      "exit-1",
+      "exit-25",
+      `${paused.slice(0, -1)}, monitor: 40s}`,
+      7,
+      "worker",
+      ["rolled back: shop_web"],
+    ],
+    ["exit-1", "good-2", blocked, 8, "web", ["still updating: shop_worker"]],
+    ["slow-60", "exit-1", paused, 7, "worker", ["still updating: shop_web"]],
+  ])("web %s, worker %s with {%s}", async (web, worker, keys, exitCode, blamed, lines) => {
+    const world = new OutageWorld(1, 1);
+    const deploy = (tags: readonly string[], more: string) => {
+      const yaml = `
+services:
+  web: {image: "web:${tags[0]}", ports: ["80:80"]}
+  worker: {image: "worker:${tags[1]}", deploy: {${more}}}
+  proxy: {image: "proxy:${tags[2]}", depends_on: {web: {condition: service_healthy}}}`;
+      return world.run({ line: "stack deploy --lenient shop", files: { "compose.yaml": yaml } });
+    };
+    await world.run({ line: "cluster update --defaults safe", answer: true });
+    await deploy(["good-1", "good-1", "good-1"], keys === blocked ? "" : keys);
+    const { stderr, ...result } = await deploy([web, worker, "good-2"], keys);
+    expect(result.exitCode, stderr).toBe(exitCode);
+    expect(stderr).toContain(`Error: service shop_${blamed} `);
+    const account = ["Other services:", ...lines, "not changed: shop_proxy"].join("\n    ");
+    expect(stderr).toContain(`${account}\n  Fix`);
+  });
+});
+
 test("a stack that has never worked is offered no rollback", async () => {
   const { deploy, run } = await start();
   await run("stack rm --yes shop");

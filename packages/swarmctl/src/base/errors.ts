@@ -29,11 +29,18 @@ export interface ErrorParts extends Remedy {
   readonly why: string;
   /** Whole printable lines that quote the log of a failed task. */
   readonly log?: string;
+  /** The names of the other services that the command has changed or had yet to change, by their outcome. */
+  readonly otherServices?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Formats `LABEL: WHAT: WHY`, and the remedy below it. The label is `Error`, or the name of a host. */
-export function formatError(label: string, { what, why, remedy, log = "" }: ErrorParts): string {
-  const quoted = log.replace(/^(?=.)/gm, "  ");
+export function formatError(label: string, parts: ErrorParts): string {
+  const { what, why, remedy, log = "", otherServices = {} } = parts;
+  const others = Object.entries(otherServices).map(
+    ([it, names]) => `  ${it}: ${names.join(", ")}\n`,
+  );
+  const account = others.length === 0 ? "" : `Other services:\n${others.join("")}`;
+  const quoted = (log + account).replace(/^(?=.)/gm, "  ");
   return formatAdvice({ cause: `${label}: ${what}: ${why}`, remedy }).replace(
     "\n",
     () => `\n${quoted}`,

@@ -9,6 +9,7 @@ import type { CommandContext } from "../command/context.ts";
 import { loadNodeNames } from "../load-names.ts";
 import type { CrashLimit } from "../rollout/crash-watch.ts";
 import type { Verdict } from "../rollout/judge.ts";
+import { isBlocked, isSettling } from "../rollout/outcome.ts";
 import { PortReporter } from "../rollout/port-reporter.ts";
 import { ServiceView } from "../rollout/service-view.ts";
 import { WatchedService } from "../rollout/watched-service.ts";
@@ -38,6 +39,9 @@ export interface WatchFailure {
   readonly watched: WatchedService;
   readonly verdict: Exclude<Verdict, { readonly kind: "done" }>;
 }
+
+/** Returns the service that has failed, or else one to wait for. */
+type Choose = (all: readonly WatchedService[]) => WatchedService | undefined;
 
 /**
  * A watch accepts 100 entries, and each service needs two. Above this limit, all services are watched and filtered
@@ -76,6 +80,10 @@ export class ServicesWatch {
     this.#services.set(service.id, watched);
   }
 
+  get(id: string): WatchedService | undefined {
+    return this.#services.get(id);
+  }
+
   remove(id: string): void {
     this.#services.delete(id);
   }
@@ -85,11 +93,34 @@ export class ServicesWatch {
    * wait.
    */
   async until(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
+    return await this.#watch((all) => {
+      const failed = all.find(({ progress }) => hasFailed(progress.verdict));
+      return (
+        failed ?? all.find(({ name, progress }) => names.has(name) && !isDone(progress.verdict))
+      );
+    });
+  }
+
+  /**
+   * After a rollback, which needs no decision, follows the updates of the named services to their outcomes. Ends early
+   * if any service needs the user, or might wait forever.
+   */
+  async settle(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
+    return await this.#watch((all) => {
+      const failed = all.find(
+        ({ progress: { verdict } }) => hasFailed(verdict) && verdict.kind !== "rolled-back",
+      );
+      if (failed !== undefined || all.some(isBlocked)) return failed;
+      return all.find((watched) => names.has(watched.name) && isSettling(watched));
+    });
+  }
+
+  async #watch(choose: Choose): Promise<WatchFailure | undefined> {
     return await watchSwarm(this.#context, {
       entries: this.#listEntries(),
       say: (line) => this.#output.say(line),
       list: () => this.#list([...this.#services.values()]),
-      follow: (next, deadlineMs) => this.#follow(next, names, deadlineMs),
+      follow: (next, deadlineMs) => this.#follow(next, choose, deadlineMs),
     });
   }
 
@@ -108,7 +139,7 @@ export class ServicesWatch {
 
   async #follow(
     next: NextMessage,
-    names: ReadonlySet<string>,
+    choose: Choose,
     deadlineMs: number,
   ): Promise<WatchFailure | undefined> {
     const { now } = this.#context;
@@ -117,17 +148,15 @@ export class ServicesWatch {
       await this.#loadWaysBack(all);
       this.#look(all, now() >= deadlineMs);
       if (noteRollouts(all)) this.#look(all, false);
-      const failed = all.find(({ progress: { verdict } }) => hasFailed(verdict));
-      const watched =
-        failed ?? all.find(({ name, progress }) => names.has(name) && !isDone(progress.verdict));
+      const watched = choose(all);
       const verdict = watched?.progress.verdict;
       if (watched === undefined || verdict === undefined || isDone(verdict)) {
         this.#output.finish();
         return undefined;
       }
-      if (failed !== undefined || now() >= deadlineMs) {
-        if (failed === undefined) this.#output.draw(watched.view?.service, watched.progress);
-        else this.#output.finish();
+      if (hasFailed(verdict) || now() >= deadlineMs) {
+        if (hasFailed(verdict)) this.#output.finish();
+        else this.#output.draw(watched.view?.service, watched.progress);
         return { watched, verdict };
       }
       this.#output.draw(watched.view?.service, watched.progress);

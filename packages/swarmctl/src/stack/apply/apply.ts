@@ -119,6 +119,7 @@ class Deployment {
     this.#wait = new StackWait(context, options.isQuiet, given.timeoutMs, {
       stack: hasWayBack ? stack : undefined,
       isAdoption: options.takeOver !== undefined,
+      listPending: () => this.#listPending(),
     });
     this.#expected = new ExpectedSpecs(prepared.input);
   }
@@ -171,10 +172,11 @@ class Deployment {
     const hooks = [...this.#early].flatMap(([name, role]) =>
       role === "hook" && !this.#written.has(name) ? [name] : [],
     );
-    await this.#lease.setPending([
-      ...listNames(this.#pending().services, this.#prepared.plan),
-      ...hooks,
-    ]);
+    await this.#lease.setPending([...this.#listPending(), ...hooks]);
+  }
+
+  #listPending(): readonly string[] {
+    return listNames(this.#pending().services, this.#prepared.plan);
   }
 
   async #checkUnchanged({ services }: Changes): Promise<void> {

@@ -2,9 +2,13 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { monitorMs } from "@swarmkit/spec/deployments";
+import { CliError } from "../../base/errors.ts";
+import { skipFailure } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { isSettling, type Outcome, outcomes, toOutcome } from "../../operations/rollout/outcome.ts";
+import type { WatchedService } from "../../operations/rollout/watched-service.ts";
 import { explainEnd, explainInterruptedWait } from "../../operations/service/rollout-errors.ts";
 import { ServicesWatch, type WatchFailure } from "../../operations/service/services-watch.ts";
 import { nameOf } from "../present.ts";
@@ -14,6 +18,13 @@ interface WaitOptions {
   readonly stack?: string | undefined;
   /** The application is down until the wait ends, and a failure returns to its Compose project. */
   readonly isAdoption?: boolean;
+  /** Names the services that the command has yet to change or remove. */
+  readonly listPending?: () => readonly string[];
+}
+
+interface Explained {
+  readonly failure: WatchFailure;
+  readonly error: CliError;
 }
 
 export class StackWait {
@@ -24,7 +35,7 @@ export class StackWait {
   /** By name, the services that were written or must be waited for. */
   readonly #added = new Map<string, Parameters<ServicesWatch["add"]>[0]>();
   readonly #options: WaitOptions;
-  #hasWritten = false;
+  readonly #written = new Set<string>();
   #watch: ServicesWatch | undefined;
 
   constructor(
@@ -42,7 +53,7 @@ export class StackWait {
   /** A service that this deployment has just created or updated. */
   addWritten(service: Service): void {
     const sinceIndex = service.meta.version.index;
-    this.#hasWritten = true;
+    this.#written.add(nameOf(service));
     this.#forget(nameOf(service));
     this.#added.set(nameOf(service), { service, sinceIndex, isRollback: false });
   }
@@ -74,17 +85,63 @@ export class StackWait {
       const failure = await this.#findFailure(names);
       if (failure === undefined) return;
       const { name } = failure.watched;
-      // Otherwise nothing points to a deployment as the cause, and a rollback could undo a good one.
-      const isUpdateSuspect =
-        this.#hasWritten || ["paused", "rolled-back"].includes(failure.verdict.kind);
-      const error = await explainEnd(this.#context, failure, this.#timeoutMs, {
-        update: "'swarmctl stack deploy'",
-        stack: isUpdateSuspect ? this.#options.stack : undefined,
-      });
-      if (!isTolerated(name) || error.kind !== "not-converged") throw error;
+      const error = await this.#explain(failure);
+      if (!isTolerated(name) || error.kind !== "not-converged")
+        throw await this.#conclude({ failure, error });
       this.#context.tell(`Warning: ${toPrintable(error.message)}\n`);
       this.#forget(name);
     }
+  }
+
+  async #explain(failure: WatchFailure): Promise<CliError> {
+    // Otherwise nothing points to a deployment as the cause, and a rollback could undo a good one.
+    const isUpdateSuspect =
+      this.#written.size > 0 || ["paused", "rolled-back"].includes(failure.verdict.kind);
+    return await explainEnd(this.#context, failure, this.#timeoutMs, {
+      update: "'swarmctl stack deploy'",
+      stack: isUpdateSuspect ? this.#options.stack : undefined,
+    });
+  }
+
+  /** Returns the command's error, with the outcomes of the other services. A failure that needs a decision comes first. */
+  async #conclude(first: Explained): Promise<CliError> {
+    // A lost connection must not hide the first failure.
+    const { error, failure } = (await this.#settle(first).catch(skipFailure)) ?? first;
+    const pending = this.#options.listPending?.() ?? [];
+    const names = [...new Set([...this.#written, ...pending])]
+      .filter((name) => name !== failure.watched.name)
+      .sort();
+    if (names.length === 0) return error;
+    const groups = Map.groupBy(names, (name) => this.#findOutcome(name, pending.includes(name)));
+    const entries = outcomes.filter((it) => groups.has(it)).map((it) => [it, groups.get(it)]);
+    return new CliError(error.kind, { ...error.parts, otherServices: Object.fromEntries(entries) });
+  }
+
+  async #settle(first: Explained): Promise<Explained> {
+    const { verdict, watched } = first.failure;
+    const names = [...this.#written].filter((name) => {
+      const other = this.#findWatched(name);
+      return other !== undefined && isSettling(other);
+    });
+    if (verdict.kind !== "rolled-back" || names.length === 0) return first;
+    const line = `${watched.name} was rolled back; waiting for the updates in progress: ${names.join(", ")}`;
+    if (!this.#isQuiet) this.#context.tell(`${line}\n`);
+    const next = await this.#watch?.settle(this.#written);
+    const failure = next && toOutcome(next.watched) === "failed" ? next : first.failure;
+    // The way back depends on what the other services have run by now.
+    return { failure, error: await this.#explain(failure) };
+  }
+
+  #findWatched(name: string): WatchedService | undefined {
+    return this.#watch?.get(this.#added.get(name)?.service.id ?? "");
+  }
+
+  #findOutcome(name: string, isPending: boolean): Outcome {
+    if (!this.#written.has(name)) return "not changed";
+    const watched = this.#findWatched(name);
+    // Only a tolerated failure ends the watch of a service.
+    const outcome = watched ? toOutcome(watched) : "failed";
+    return outcome === "updated" && isPending ? "partly updated" : outcome;
   }
 
   async #findFailure(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {

@@ -1,11 +1,19 @@
 import { isJob } from "@swarmkit/spec";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { StackWait } from "../apply/stack-wait.ts";
+import type { StackWait } from "../apply/stack-wait.ts";
 import type { WriteOptions } from "../apply/write-changes.ts";
 import { byName, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
 import { applySteps, type RollbackStep } from "./plan-rollback.ts";
+
+interface Restored {
+  readonly present: Present;
+  readonly stack: string;
+  readonly steps: readonly RollbackStep[];
+  /** Has the restored services, so that an error accounts for them. */
+  readonly wait: StackWait;
+}
 
 /**
  * Waits for the services that a rollback leaves alone, because success means that the whole stack is running. Throws
@@ -13,12 +21,8 @@ import { applySteps, type RollbackStep } from "./plan-rollback.ts";
  */
 export async function awaitUnchanged(
   context: CommandContext,
-  {
-    present,
-    stack,
-    steps,
-  }: { readonly present: Present; readonly stack: string; readonly steps: readonly RollbackStep[] },
-  { isDetached, isQuiet }: WriteOptions,
+  { present, stack, steps, wait }: Restored,
+  { isDetached }: WriteOptions,
 ): Promise<void> {
   if (isDetached) return;
   const changed = new Set(
@@ -29,7 +33,6 @@ export async function awaitUnchanged(
     ({ id, spec }) => !changed.has(id) && !isJob(spec),
   );
   const tasks = Map.groupBy(present.tasks, ({ serviceId }) => serviceId);
-  const wait = new StackWait(context, isQuiet, context.timeoutMs);
   for (const service of services) wait.addUnchanged(service, tasks.get(service.id) ?? []);
   await wait.until(new Set(services.map(nameOf)), () => false);
   const current = byName((await loadPresent(context, stack)).services);

@@ -95,14 +95,16 @@ export async function applyRollback(
     if (isStale) await confirmRisks(given, risks);
     await lease.setPending(steps.map(nameStep));
     const restoring = steps.slice(0, steps.findLastIndex(({ kind }) => kind !== "remove") + 1);
+    const listPending = (): readonly string[] => steps.slice(restoring.length).map(nameStep);
+    const wait = new StackWait(context, isQuiet, context.timeoutMs, { listPending });
     try {
       await restoreAll(
         context,
-        { steps: withReleases(restoring), lease, cause: `stack ${cause}` },
+        { steps: withReleases(restoring), lease, cause: `stack ${cause}`, wait },
         options,
       );
       // A service that an earlier attempt has restored may still need the services that are removed next.
-      await awaitUnchanged(context, { present, stack, steps }, options);
+      await awaitUnchanged(context, { present, stack, steps, wait }, options);
     } catch (error) {
       await lease.checkAfter(error);
       throw error;
@@ -120,14 +122,14 @@ interface Rollback {
   readonly steps: readonly RollbackStep[];
   readonly lease: DeploymentLease;
   readonly cause: string;
+  readonly wait: StackWait;
 }
 
 async function restoreAll(
   context: CommandContext,
-  { cause, lease, steps }: Rollback,
+  { cause, lease, steps, wait }: Rollback,
   { isDetached, isQuiet }: WriteOptions,
 ): Promise<void> {
-  const wait = new StackWait(context, isQuiet, context.timeoutMs);
   const names = new Set<string>();
   const toRequest = (step: RollbackStep): Step => ({
     name: nameStep(step),
