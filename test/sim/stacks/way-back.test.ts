@@ -24,7 +24,7 @@ async function start({ defaults = "safe", db: dbKeys = "", web: webKeys = "" } =
     const result = await world.run({ line, ...more });
     const output = result.stdout + result.stderr;
     expect(result.exitCode, output).toBe(exitCode);
-    world.advance(120_000);
+    if (result.writes.length > 0 && !line.startsWith("cluster")) world.advance(120_000);
     return output;
   };
   const toFiles = (db: string, web: string) => ({
@@ -189,6 +189,41 @@ describe("after an automatic rollback", () => {
     },
   );
 
+  test.each([
+    ["stack deploy shop", "good-1"],
+    ["stack deploy shop", "good-2"],
+    ["stack rollback --to 1 shop", ""],
+  ])("%s with db %s ends the problem, however the update began", async (line, db) => {
+    const { problemOf, run, toFiles, world } = await start();
+    await run("service update --image web:exit-1 shop_web", 8);
+    expect(world.listOpen()).toMatchObject([{ name: "shop_web" }]);
+    await run(line, 0, { files: toFiles(db, "good-1") });
+    world.advance(180_000);
+    expect([problemOf("web"), world.listOpen()]).toEqual([undefined, []]);
+  });
+
+  test("a failed deployment of another service leaves the problem", async () => {
+    const { deploy, problemOf, run } = await start();
+    await run("service update --image web:exit-1 shop_web", 8);
+    await deploy("exit-1", "good-1", 7);
+    expect(problemOf("web")?.code).toBe("update-failed");
+  });
+
+  test("the reports say whether that version's hook has run", async () => {
+    const { deploy, problemOf, run, world } = await start({ web: hook });
+    const note = "its pre-deploy hook has already run";
+    for (const agent of world.swarm.agents.values()) agent.isJobBroken = () => false;
+    expect(await deploy("good-1", "exit-1", 8)).toContain(note);
+    expect(problemOf("web").reasons[0].why).toContain(note);
+    expect(await run("service update --image web:exit-2 shop_web", 8)).not.toContain(note);
+  });
+
+  test("stack promote says that the canary has failed", async () => {
+    const { deploy, run } = await start({ web: canary });
+    await deploy("good-1", "exit-1", 8);
+    expect(await run("stack promote shop", 1)).toContain("shop_web has failed and was rolled back");
+  });
+
   test("service rollback says why it changes nothing", async () => {
     const { deploy, run, world } = await start();
     await deploy("good-1", "exit-1", 8);
@@ -234,6 +269,19 @@ services:
     const account = ["Other services:", ...lines, "not changed: shop_proxy"].join("\n    ");
     expect(stderr).toContain(`${account}\n  Fix`);
   });
+});
+
+test("status and notifications quote a failed hook", async () => {
+  const { deploy, run, world } = await start({ web: hook });
+  await deploy("good-1", "exit-1", 7);
+  const [{ taskId }] = world.listOpen();
+  expect(world.view.get("task", taskId)?.serviceAnnotations.name).toContain("pre-deploy");
+  expect(await run("status", 1)).toMatch(/hook failed.*\nLog +: cannot open/);
+});
+
+test.each([1, 3])("the plan says whether one canary is all of %i replicas", async (count) => {
+  const { deploy } = await start({ web: canary.replace("3", String(count)) });
+  expect((await deploy("good-1", "good-2")).includes("takes all traffic")).toBe(count === 1);
 });
 
 test("a stack that has never worked is offered no rollback", async () => {

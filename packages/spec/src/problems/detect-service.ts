@@ -22,10 +22,10 @@ import {
   explainUpdate,
   findFailedInUpdate,
   hasCurrentSpec,
-  hasUpdateFailed,
   isRestored,
 } from "./explain-update.ts";
 import type { Detection, Verdicts } from "./problem.ts";
+import { findHookTask, hasOpenFailure, noteHook } from "./release-history.ts";
 import { hasSurvivor, isDown } from "./service-health.ts";
 import {
   type Assessment,
@@ -219,11 +219,13 @@ function withEffect(
 
 /** The title is a clause, which follows the effect. */
 function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<Code> | undefined {
-  const hasFailed = hasUpdateFailed(service, state);
+  const hasFailed = hasOpenFailure(state, service);
   // A running hook releases its update by itself.
   if (!hasFailed && (!isUpdatePaused(service) || findHoldReason(service) === "hook"))
     return undefined;
   const tasks = state.find("task", { by: "service", serviceId: service.id });
+  const isOfHook = findHoldReason(service) === "hook-failed";
+  const failed = isOfHook ? findHookTask(state, service.id) : findFailedInUpdate(service, tasks);
   const outcomes: Readonly<Record<string, string>> = {
     ROLLBACK_STARTED: "its update failed and is being rolled back",
     ROLLBACK_COMPLETED: "its update failed and was rolled back",
@@ -239,8 +241,11 @@ function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<C
     title: hasFailed
       ? (outcomes[service.updateStatus?.state ?? ""] ?? failure)
       : "its update is paused",
-    reasons: explainUpdate(service, tasks, nowMs, wayBack, isRollback),
-    taskId: (hasFailed ? findFailedInUpdate(service, tasks)?.id : undefined) ?? "",
+    reasons: explainUpdate(service, tasks, nowMs, wayBack, isRollback).map((reason) => ({
+      ...reason,
+      why: noteHook(reason.why, state, service),
+    })),
+    taskId: (hasFailed ? failed?.id : undefined) ?? "",
     changedAt: toMs(service.meta.updatedAt),
   };
 }

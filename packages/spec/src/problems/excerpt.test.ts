@@ -38,3 +38,11 @@ test("a stack trace does not displace its cause, and colors do not split a value
   expect([1, 3, 4].map((count) => keepCause(lines, count))).toEqual([[lines[1]], lines, lines]);
   expect(keepCause(["a", "b", "c"], 2)).toEqual(["b", "c"]);
 });
+
+test("the lines of stdout and stderr are in the order of their timestamps", () => {
+  const queue = ["FATAL: bad config\n", "starting\n"];
+  const excerpt = new Excerpt(task, () => queue.shift() ?? "");
+  for (const nanos of [9000, 2000])
+    excerpt.add([getCodec("LogMessage").create({ timestamp: { seconds: 1.8e9, nanos } })]);
+  expect(excerpt.text).toBe("starting\nFATAL: bad config");
+});

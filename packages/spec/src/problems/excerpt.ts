@@ -3,7 +3,7 @@
 import type { LogMessage, SubscribeLogsRequest, Task } from "@swarmkit/proto/types";
 import { isUnhealthy } from "../health.ts";
 import { containerOfLine, listMembers, listPodContainers } from "../pods/index.ts";
-import { stripColors, wireTexts } from "../text/index.ts";
+import { stripColors, toMs, wireTexts } from "../text/index.ts";
 import { findFailures, hasExitedEarly } from "./explain-failure.ts";
 
 /** The node of a failed task may be unreachable, and no report waits longer for it. */
@@ -50,7 +50,7 @@ export class Excerpt {
   readonly #container: string;
   readonly #decode: (bytes: Uint8Array) => string;
   /** The last line is unfinished. */
-  #lines: readonly string[] = [""];
+  #lines: readonly { readonly text: string; readonly atMs: number }[] = [];
 
   constructor(task: Task, decode: (bytes: Uint8Array) => string) {
     this.#container = findFailedContainer(task);
@@ -60,16 +60,21 @@ export class Excerpt {
   add(messages: readonly LogMessage[]): void {
     for (const message of messages) {
       if (containerOfLine(message) !== this.#container) continue;
-      const added = `${this.#lines.at(-1)}${this.#decode(message.data)}`.split("\n");
-      const kept = added.slice(-1 - readLinesMax).map((line) => line.slice(0, 1 + lineLengthMax));
+      const added = `${this.#lines.at(-1)?.text ?? ""}${this.#decode(message.data)}`.split("\n");
+      const atMs = toMs(message.timestamp);
+      const kept = added
+        .slice(-1 - readLinesMax)
+        .map((line) => ({ text: line.slice(0, 1 + lineLengthMax), atMs }));
       this.#lines = [...this.#lines.slice(0, -1), ...kept].slice(-1 - readLinesMax);
     }
   }
 
   /** Not masked yet. The colors go first, because they could hide a secret from the masking. */
   get text(): string {
+    // The engine reads stdout and stderr concurrently, and may store an earlier line later.
     const all = this.#lines
-      .map((line) => stripColors(truncate(line)).replace(/\r$/, ""))
+      .toSorted((left, right) => left.atMs - right.atMs)
+      .map(({ text }) => stripColors(truncate(text)).replace(/\r$/, ""))
       .filter((line) => line.trim() !== "");
     const plain = all.filter((line) => !stackFrame.test(line));
     return (all.length > linesMax && plain.length > 0 ? plain : all).slice(-linesMax).join("\n");

@@ -10,7 +10,8 @@ import { roleOf } from "../local-data/protection.ts";
 import { listMembers } from "../pods/members.ts";
 import { devicesPolicy } from "../policies/container-policies.ts";
 import { readSetting, safeUpdatesRow } from "../policies/defaults.ts";
-import { isPolicySet } from "../policies/policy.ts";
+import { isPolicySet, readPolicy } from "../policies/policy.ts";
+import { canaryPolicy } from "../policies/release-policies.ts";
 import { readTaskPolicy } from "../policies/task-policies.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -167,4 +168,10 @@ export function listWrites(spec: ServiceSpec): readonly Mount[] {
     .filter((it) => it.type === "CLUSTER" || isRemoteVolume(it))
     .filter((it) => !it.readonly && roleOf(spec, it) !== "scratch");
   return [...listDataMounts(spec, true), ...remote];
+}
+
+/** Zero if the spec asks for none. */
+export function countCanaries(spec: ServiceSpec, replicas: number): number {
+  const { amount, isPercent } = readPolicy(canaryPolicy, spec);
+  return isPercent ? Math.ceil((replicas * amount) / 100) : amount;
 }

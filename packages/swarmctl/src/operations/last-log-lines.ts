@@ -1,6 +1,5 @@
 // Reads the end of a failed task's log for a report. A log that cannot be read never makes the report fail.
 
-import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { withContainer } from "@swarmkit/spec/pods";
@@ -12,35 +11,18 @@ import {
   placeOf,
   toExcerptRequest,
 } from "@swarmkit/spec/problems";
-import { runRecords } from "@swarmkit/spec/releases";
+import { findRunTask } from "@swarmkit/spec/release-history";
 import { TimedIterator } from "../base/timed-iterator.ts";
+import { readSwarm } from "../client/load-state.ts";
 import { isUnknownCall, skipFailure } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
-import { newestFirst } from "../format/time.ts";
 import { hasUserRole } from "./caller-rights.ts";
 import type { CommandContext } from "./command/context.ts";
 import { loadPendingCheck } from "./task/load-pending-check.ts";
 
-/** Returns the failed task of the service's latest pre-deploy hook. */
-export async function findHookTask(
-  context: CommandContext,
-  serviceId: string,
-): Promise<Task | undefined> {
-  const run = (await listRecordsOf(context.client, runRecords, serviceId)).at(-1);
-  return run && (await findRunTask(context, run.record.serviceId));
-}
-
 export async function showRunLog(context: CommandContext, jobId: string): Promise<void> {
-  const task = await findRunTask(context, jobId);
+  const task = await readSwarm(context.client, (state) => findRunTask(state, jobId));
   if (task !== undefined) await showLastLines(context, task);
-}
-
-/** Returns the job's newest task that has not completed. */
-async function findRunTask({ client }: CommandContext, jobId: string): Promise<Task | undefined> {
-  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [jobId] } });
-  return tasks
-    .filter(({ nodeId, status }) => nodeId !== "" && status.state !== "COMPLETE")
-    .sort(newestFirst)[0];
 }
 
 export async function showLastLines(context: CommandContext, task: Task): Promise<void> {

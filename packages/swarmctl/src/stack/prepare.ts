@@ -17,6 +17,7 @@ import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { reviewOwnFiles } from "./adopt/own-files.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
+import { describeWholeCanaries } from "./check/describe-canaries.ts";
 import { describeUnchecked } from "./check/describe-unchecked.ts";
 import {
   describeAssumedScratch,
@@ -206,6 +207,7 @@ async function planLoadedStack(
     context.tell(
       describePorts(prepared.plan) +
         describeRestarts(prepared.plan) +
+        describeWholeCanaries(prepared.plan) +
         describeUnchecked(prepared.plan, present.cluster) +
         describeWaits(prepared.plan, present.cluster) +
         describeAssumedScratch(prepared.plan, present.cluster, placed.projectPaths) +

@@ -1,8 +1,10 @@
 import type { Service } from "@swarmkit/proto/types";
 import { adviseWayBack } from "@swarmkit/spec/problems";
+import { hasOpenFailure } from "@swarmkit/spec/release-history";
 import { awaitsHook, findHoldReason, hasCanaries } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { readSwarm } from "../../client/load-state.ts";
 import { submit } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
@@ -94,6 +96,17 @@ async function findPromotable(context: CommandContext, stack: string): Promise<r
   }
   const held = services.filter(hasCanaries);
   if (held.length > 0) return held;
+  const failed = await readSwarm(context.client, (state) =>
+    services.find((one) => hasOpenFailure(state, one)),
+  );
+  if (failed !== undefined) {
+    const end = failed.updateStatus?.state.startsWith("ROLLBACK") ? " and was rolled back" : "";
+    throw new CliError("failed", {
+      what,
+      why: `the update of ${nameOf(failed)} has failed${end}, and no canaries are left`,
+      remedy: "run 'swarmctl status' to see the cause, then deploy a fix",
+    });
+  }
   const remedy = `run 'swarmctl stack history ${stack}' to see its deployments`;
   throw new CliError("failed", { what, why: "none of its services has canaries", remedy });
 }

@@ -12,13 +12,15 @@ import {
   suggestStartPeriod,
   type WayBack,
 } from "@swarmkit/spec/problems";
+import { findHookTask, noteHook } from "@swarmkit/spec/release-history";
 import { findHookObstacle } from "@swarmkit/spec/releases";
 import type { Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
-import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
+import { readSwarm } from "../../client/load-state.ts";
+import { describeRpcError, RpcError, skipFailure } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { CommandContext } from "../command/context.ts";
-import { findHookTask, quoteLastLines } from "../last-log-lines.ts";
+import { quoteLastLines } from "../last-log-lines.ts";
 import { describeEffect } from "../rollout/describe-effect.ts";
 import { hasHookFailed, type Verdict } from "../rollout/judge.ts";
 import { toRefusedStopError, toUnmountedError } from "../rollout/stopping-tasks.ts";
@@ -65,9 +67,16 @@ export async function explainEnd(
     tasks: view?.tasks,
   });
   const blamed = ("why" in verdict ? verdict.task : undefined) ?? lastCrash;
-  const task = hasHookFailed(verdict) ? await findHookTask(context, id) : blamed;
+  const { task = blamed, why = error.parts.why } =
+    (await readSwarm(context.client, (state) => ({
+      task: hasHookFailed(verdict) ? findHookTask(state, id) : undefined,
+      why:
+        verdict.kind === "rolled-back" && service
+          ? noteHook(error.parts.why, state, service)
+          : undefined,
+    })).catch(skipFailure)) ?? {};
   const log = task === undefined ? "" : await quoteLastLines(context, task);
-  return log === "" ? error : new CliError(error.kind, { ...error.parts, log });
+  return new CliError(error.kind, { ...error.parts, why, ...(log !== "" && { log }) });
 }
 
 /** Builds the error for a failed wait. */

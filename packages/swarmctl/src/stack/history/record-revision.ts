@@ -1,5 +1,6 @@
 // Keeps a stack's history around a deployment or a rollback.
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { hasOpenFailure } from "@swarmkit/spec/release-history";
 import {
   isUndecided,
   keptDeploymentsCount,
@@ -7,6 +8,7 @@ import {
   selectKept,
 } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
+import { readSwarm } from "../../client/load-state.ts";
 import { hasStatus, isOutOfSequence, RpcError } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -207,6 +209,8 @@ async function recordAfter(
     if (message !== "") await describeServices(context, { ...change, specs: planned }, present);
   } else if (latest && outcome === "deployed" && wasUndone(latest, present, stack)) {
     await add(`none; supersedes revision ${latest.number}`);
+  } else if (outcome === "deployed" && (await hasOpenRollback(context, present, stack))) {
+    await add("none; confirms an automatic rollback");
   } else if (
     latest &&
     outcome === "deployed" &&
@@ -222,6 +226,19 @@ function wasUndone({ outcome }: StackRevision, { services }: Present, stack: str
   return (
     ["failed", "rolled back"].includes(outcome) &&
     ofStack(services, stack).some(({ updateStatus }) => updateStatus?.state.startsWith("ROLLBACK"))
+  );
+}
+
+/** An update that was no deployment has failed, and is reported as a problem until a revision succeeds after it. */
+function hasOpenRollback(
+  { client }: CommandContext,
+  { services }: Present,
+  stack: string,
+): Promise<boolean> {
+  return readSwarm(client, (state) =>
+    ofStack(services, stack)
+      .filter(({ updateStatus }) => updateStatus?.state === "ROLLBACK_COMPLETED")
+      .some((one) => hasOpenFailure(state, one)),
   );
 }
 

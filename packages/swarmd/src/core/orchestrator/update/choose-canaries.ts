@@ -2,8 +2,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { canaryKey } from "@swarmkit/spec/in-force";
-import { readPolicy } from "@swarmkit/spec/policies";
-import { canaryPolicy } from "@swarmkit/spec/releases";
+import { countCanaries } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
 import { findHold, writeHold } from "../../records/holds.ts";
 import type { Batch } from "../../store/types.ts";
@@ -22,8 +21,7 @@ export function chooseCanaries(
 ): void {
   const hold = findHold(store, service);
   if (hold?.stage !== "canary" || hold.canaries !== "" || hold.failure !== "") return;
-  const { amount, isPercent } = readPolicy(canaryPolicy, service.spec);
-  const count = Math.max(1, isPercent ? Math.ceil((slots.length * amount) / 100) : amount);
+  const count = Math.max(1, countCanaries(service.spec, slots.length));
   const proven = {
     ...service,
     spec: service.previousSpec ?? service.spec,
