@@ -284,6 +284,16 @@ test.each([1, 3])("the plan says whether one canary is all of %i replicas", asyn
   expect((await deploy("good-1", "good-2")).includes("takes all traffic")).toBe(count === 1);
 });
 
+test("stack rollback avoids a version that a service was rolled back from", async () => {
+  const { deploy, follow, run } = await start();
+  await deploy("good-1", "exit-60");
+  await run("service rollback shop_web");
+  expect(await follow("'swarmctl stack rollback shop'")).toEqual(["db:good-1", "web:good-1"]);
+  await deploy("good-1", "exit-60");
+  await deploy("good-1", "good-2");
+  expect(await run("stack rollback --dry-run shop")).toContain("web:good-2 → web:exit-60");
+});
+
 test("a stack that has never worked is offered no rollback", async () => {
   const { deploy, run } = await start();
   await run("stack rm --yes shop");

@@ -143,7 +143,10 @@ function hasRun({ specs = [] }: StackRevision, present: Present, stack: string):
   });
 }
 
-function isSameService(left: ServiceSpec | undefined, right: ServiceSpec | undefined): boolean {
+export function isSameService(
+  left: ServiceSpec | undefined,
+  right: ServiceSpec | undefined,
+): boolean {
   return left && right ? isSameRelease({ specs: [left] }, [right]) : left === right;
 }
 

@@ -6,10 +6,12 @@ import { findHandovers } from "@swarmkit/spec/admission";
 import { listCredentialSources, withCurrentCredentials } from "@swarmkit/spec/pods";
 import { dependenciesOf, placeholderId, restartsLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
+import { inTurns } from "../../base/in-turns.ts";
 import { checkChanges } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { toRestoredSpec } from "../../operations/history/restored-spec.ts";
+import { loadServiceHistory } from "../../operations/history/service-history.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { needsConsent, type Risk } from "../../operations/risks.ts";
 import { loadHome } from "../home/home-records.ts";
@@ -17,9 +19,11 @@ import { competes, givesUpClaim, withoutContested } from "../plan/claims.ts";
 import type { Line } from "../plan/format-plan.ts";
 import { sortByDependencies } from "../plan/service-order.ts";
 import { byName, nameOf, ofStack, type Present } from "../present.ts";
-import { isSameRelease, specsOf } from "./judge-revisions.ts";
+import { isSameRelease, isSameService, specsOf } from "./judge-revisions.ts";
 import { followHome } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";
+
+const historiesAtOnceMax = 16;
 
 export type RollbackStep =
   | { readonly kind: "create"; readonly spec: ServiceSpec }
@@ -38,22 +42,47 @@ export function findUnfinishedTarget(stored: readonly StackRevision[]): number |
   return stored.find((one) => toRollbackCause(one) === latest.cause)?.number;
 }
 
-/** Returns the newest successful deployment that differs from what the stack runs now, given a judged history. Throws CliError. */
+/** Returns the specs that `service rollback` has left, and that their services have not had since. */
+export async function loadRejectedSpecs(
+  { client }: CommandContext,
+  present: Present,
+  stack: string,
+): Promise<readonly ServiceSpec[]> {
+  const histories = await inTurns(ofStack(present.services, stack), historiesAtOnceMax, (service) =>
+    loadServiceHistory(client, service),
+  );
+  return histories.flatMap((history) =>
+    history.flatMap(({ spec }, index) => {
+      const later = history.slice(index + 1);
+      // A second `stack rollback` undoes the first, whose cause starts with "stack".
+      if (spec === undefined || !later[0]?.cause.startsWith("rollback")) return [];
+      return later.some((one) => isSameService(one.spec, spec)) ? [] : spec;
+    }),
+  );
+}
+
+/**
+ * Returns the newest successful deployment that differs from what the stack runs now and has no rejected spec, given a
+ * judged history. Throws CliError.
+ */
 export function chooseRevision(
   history: readonly StackRevision[],
   present: Present,
   stack: string,
+  rejected: readonly ServiceSpec[],
 ): StackRevision {
+  // A version can crash after its deployment has succeeded.
+  const isGood = ({ outcome, specs = [] }: StackRevision): boolean =>
+    outcome === "deployed" && !specs.some((spec) => rejected.some((it) => isSameService(it, spec)));
   const latest = history.at(-1);
   const isLatestGood = latest?.outcome === "deployed";
-  if (isLatestGood && !isSameRelease(latest, specsOf(present, stack))) return latest;
+  if (isLatestGood && isGood(latest) && !isSameRelease(latest, specsOf(present, stack)))
+    return latest;
   // After an automatic rollback the stack already runs the last good revision, and going further would be a surprise.
   const isEarlier = (one: StackRevision): boolean =>
     !isLatestGood ||
     !isSameRelease(withoutSpared(one), latest.specs ?? [], { comparesReplicas: true });
-  const found = history
-    .slice(0, -1)
-    .findLast((one) => one.outcome === "deployed" && isEarlier(one));
+  const found = history.slice(0, -1).findLast((one) => isGood(one) && isEarlier(one));
   if (found !== undefined) return found;
   throw new CliError("failed", {
     what: `cannot roll back stack ${stack}`,

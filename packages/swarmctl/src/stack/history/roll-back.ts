@@ -21,6 +21,7 @@ import {
   applySteps,
   chooseRevision,
   findUnfinishedTarget,
+  loadRejectedSpecs,
   nameStep,
   planRollback,
   type RollbackPlan,
@@ -56,7 +57,7 @@ export async function prepareRollback(
   const to = flags.to ?? findUnfinishedTarget(history);
   const revision =
     to === undefined
-      ? chooseRevision(judged, present, stack)
+      ? chooseRevision(judged, present, stack, await loadRejectedSpecs(context, present, stack))
       : findRevision(judged, to, { kind: "stack", name: stack });
   // The leader knows only the history of the services that still exist.
   if (revision.isUnreleased && flags.force !== true) {
