@@ -248,6 +248,16 @@ test.each([
     4003186,
     "wait 1; safe; file accept db /a=own /c=spare method=dump mode=global; file accept web /a=spare /c=anonymous roles=/b=scratch; flags yes db hook=ok /a=own; wait 6; flags yes db /b=anonymous",
   ],
+  [
+    "a writer takes the only copy with files that a global service has left",
+    4004569,
+    "wait 1; safe; file accept db /a=./media mode=global; flags yes db /c=own; write; wait 3; file yes db replicas=0; file accept web /a=own method=dump",
+  ],
+  [
+    "a replica that becomes a reader returns to what it writes as it stops",
+    4004632,
+    "wait 1; flush; file accept db /c=/srv/files/sub; file accept web /c=own method=dump; safe; file yes web replicas=1; ctl no node update h2 --availability pause; file no web /c=own:ro",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -255,7 +255,10 @@ function findCandidates(
     ({ record }) =>
       (record.isPerNode && !isChoice(record)) || (isReader && record.generation === 0),
   );
-  return areEqual ? candidates.slice(0, 1) : candidates;
+  if (areEqual) return candidates.slice(0, 1);
+  // A copy that has never had files is no alternative to one that has.
+  const filled = candidates.filter(({ record }) => !isUnusedCopy(record));
+  return filled.length > 0 && protectsPlace(state, owner.spec) ? filled : candidates;
 }
 
 /**

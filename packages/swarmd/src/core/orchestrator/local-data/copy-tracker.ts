@@ -83,7 +83,10 @@ function findChangedVolume(event: StoreEvent): string | undefined {
   if (event.table !== "resource" || event.object.kind !== copyRecords.kind) return undefined;
   const copy = copyRecords.read(event.object);
   if (event.kind !== "update" || copy.presence === "missing") return copy.name;
-  return versionOf(copyRecords.read(event.old)) === versionOf(copy) ? undefined : copy.name;
+  const old = copyRecords.read(event.old);
+  // A reader may have left a copy before its first files were reported.
+  const hasFilled = isUnusedCopy(old) && !isUnusedCopy(copy);
+  return hasFilled || versionOf(old) !== versionOf(copy) ? copy.name : undefined;
 }
 
 function mayFreeRecords(event: StoreEvent): boolean {
