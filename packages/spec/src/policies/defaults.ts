@@ -92,7 +92,7 @@ export const safeUpdatesRow: DefaultsRow<boolean> = {
       docker: "An update replaces the next task as soon as the previous one has started",
     },
     {
-      safe: "A service with a route or port, and no data, keeps its old task until the new one works",
+      safe: "A service with a route, a port or a dependent, and no data, keeps its old task until the new one works",
       docker: "An update stops the old task first",
     },
     {
