@@ -28,12 +28,12 @@ const quickKinds: Readonly<Record<string, object>> = {
   "has an unknown user": { user: "nobody-here" },
   "runs out of memory": { ...shell("exec tail /dev/zero"), mem_limit: "16m", memswap_limit: "16m" },
 };
-/** These fail only after two minutes, so they have a stack of their own. */
+/** These fail only after two minutes, so each has a stack of its own. */
 const slowKinds = {
-  one: { command: ["sleep", "999"], init: true },
-  three: { environment: { PORT: "127.0.0.1:80" } },
+  silent: { command: ["sleep", "999"], init: true },
+  loopback: { environment: { PORT: "127.0.0.1:80" } },
 };
-const stacks = ["quick", "slow"];
+const stacks = ["quick", ...Object.keys(slowKinds)];
 const names = ["one", "three"] as const;
 const hostNames = stacks.flatMap((stack) => names.map((name) => `${name}.${stack}.example.com`));
 
@@ -78,7 +78,7 @@ describe.runIf(isPossible)(what, () => {
     ];
     const releases = await Promise.allSettled([
       releaseQuickKinds(),
-      releaseSlowKinds(),
+      ...Object.entries(slowKinds).map(releaseSlowKind),
       releaseOnMesh(),
     ]);
     const counts = await Promise.all(callers.map((caller) => caller.stop()));
@@ -102,8 +102,9 @@ async function releaseQuickKinds(): Promise<void> {
   expect(await listTasks()).toEqual(before);
 }
 
-async function releaseSlowKinds(): Promise<void> {
-  expect(await deploy("slow", slowKinds, 8)).toContain("did not accept connections on port 80");
+async function releaseSlowKind([stack, changes]: [string, object]): Promise<void> {
+  const output = await deploy(stack, { one: changes, three: changes }, 8);
+  expect(output).toContain("did not accept connections on port 80");
 }
 
 /** A good version that listens only after the monitor period. */
