@@ -181,6 +181,18 @@ test.each([
   expect(listNew().map(({ status }) => status.state)).toEqual(["RUNNING"]);
 });
 
+test("an update does not wait for a dependency's outdated task on a paused node", async () => {
+  const { run } = await startSafe(1);
+  await run(`service create --name agent --mode global ${good}`);
+  await run(`service create --name web -l swarmkit.ts.depends-on=agent=started ${good}`);
+  await run("node update node-3 --availability pause");
+  await run("service update -d agent --image app:good-1");
+  await run("service update web --image app:good-1 --timeout 2m");
+  // This clears the status of the finished update.
+  await run("service update -d agent --label-add team=ops");
+  await run("service update web --image app:good-2 --timeout 2m");
+});
+
 test("services that depend on each other are updated together", async () => {
   const { world, run, readState } = await startSafe(1);
   await run(`service create --name one -l swarmkit.ts.depends-on=two=started ${good}`);

@@ -7,6 +7,8 @@ import type { Millis } from "../../lib/time.ts";
 import { DependencyGraph } from "../../model/dependency-graph.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
+import { instanceOf } from "../instance.ts";
+import { isOpen } from "../node-eligibility.ts";
 
 /** The interval between checks of a waiting update. */
 export const dependencyCheckMs: Millis = 500;
@@ -18,11 +20,15 @@ export function findChangingDependency(view: ReadView, service: Service): Servic
     .find((it) => isChanging(view, it) && !graph.isMutual(service, it));
 }
 
-/** The update of a service that has changed in the same transaction may have no status yet. */
+/**
+ * The update of a service that has changed in the same transaction may have no status yet. None begins for the task of a
+ * global service on a paused node.
+ */
 function isChanging(view: ReadView, service: Service): boolean {
   if (isJob(service.spec)) return false;
   if (service.updateStatus !== undefined) return isUpdateUnderWay(service);
   return view
     .find("task", { by: "service", serviceId: service.id })
-    .some((task) => isWanted(task) && isTaskDirtyIn(view, service, task));
+    .filter((task) => isWanted(task) && isTaskDirtyIn(view, service, task))
+    .some((task) => isOpen(view, service, instanceOf(task, service)));
 }
