@@ -193,6 +193,28 @@ test("an update does not wait for a dependency's outdated task on a paused node"
   await run("service update web --image app:good-2 --timeout 2m");
 });
 
+test.each([
+  ["exit-3", "ROLLBACK_COMPLETED", "good-1"],
+  ["good-2", "COMPLETED", "good-2"],
+])("if clients crash while their update to %s waits, it ends as %s", async (tag, state, final) => {
+  const { world, listTasks } = await startSafe(1);
+  const toCommand = (version, image) =>
+    deploy(`db: {image: 'db:slow-${20 + version}', volumes: [/data], healthcheck: {test: check}},
+      api: {image: 'app:${image}', deploy: {replicas: 2}, depends_on: {db: {condition: service_healthy}}}`);
+  await world.run(toCommand(1, "good-1"));
+  await world.run({ ...toCommand(2, tag), line: "stack deploy --detach" });
+  world.advance(5000);
+  for (const container of world.listServing("shop_api")) container.kill();
+  world.advance(120_000);
+  const [api] = world.view.find("service", { by: "name", name: "shop_api" });
+  const tasks = listTasks().filter((it) => isWanted(it) && it.serviceId === api.id);
+  expect([api.updateStatus.state, ...tasks.map(imageOf)]).toEqual([
+    state,
+    `app:${final}`,
+    `app:${final}`,
+  ]);
+});
+
 test("services that depend on each other are updated together", async () => {
   const { world, run, readState } = await startSafe(1);
   await run(`service create --name one -l swarmkit.ts.depends-on=two=started ${good}`);

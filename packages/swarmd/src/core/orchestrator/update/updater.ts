@@ -7,7 +7,7 @@
 // With safe updates, a slot also waits until its new task has proved itself (see `proofs.ts`).
 //
 // When all slots are done, the update monitors for failures for a while and then completes. Each slot is checked when
-// it is reached, so one that has been removed or is already up to date is skipped. A new spec ends the updater, and the
+// it is reached, so one that has been removed or is already up to date is not replaced. A new spec ends the updater, and the
 // next updater resumes from the current state.
 
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
@@ -251,7 +251,10 @@ export class Updater {
     const standing = this.#restarts.findStanding(findInstanceTasks(store, instance), service);
     if (!isOpen(store, service, instance) || !isSlotDirty(store, service, standing)) {
       this.#hasRun ||= standing.some(({ status }) => status.state === "RUNNING");
-      this.#slots.finish(slot);
+      const restarted = this.#findUntried(world, standing);
+      if (restarted === undefined) this.#slots.finish(slot);
+      else this.#waitFor(world, slot, restarted);
+      this.#look(world, slot);
       return;
     }
     const isStopFirst = stopsFirst(store, service, this.#plan) || !standing.some(isPlaced);
@@ -275,6 +278,15 @@ export class Updater {
     }
     this.#waitFor(world, slot, task);
     this.#look(world, slot);
+  }
+
+  /** A slot that has restarted before its turn already has the new version, which a safe update must still see work. */
+  #findUntried(world: World, standing: readonly Task[]): Task | undefined {
+    if (this.#plan.proofMs === undefined || standing.length > 1) return undefined;
+    const task = findReusable(world.store, world.service, standing);
+    return task && (task.status.state !== "RUNNING" || this.#mustProve(world, task))
+      ? task
+      : undefined;
   }
 
   #waitFor(world: World, slot: Slot, task: Task): void {
