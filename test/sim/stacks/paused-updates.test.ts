@@ -115,6 +115,22 @@ test.each([
   expect(imageOf(listTasks().find(({ slot }) => slot === 2))).toBe(image);
 });
 
+test("a replica does not return to migrated data once its history has lost the migration", async () => {
+  const { world, run, listTasks } = await startSafe(1);
+  await run(`service create --name web --mode global --volume data:/data ${good}`);
+  await run("service update -d web --image app:exit-1");
+  world.advance(30_000);
+  await run("service update -d web --image app:missing-2");
+  world.advance(400_000);
+  const { nodeId } = listTasks().find((it) => imageOf(it) !== good);
+  await run(`node update ${nodeId} --availability drain`);
+  world.advance(60_000);
+  await run(`node activate ${nodeId}`);
+  world.advance(10_000);
+  const tasks = listTasks().filter((it) => it.nodeId === nodeId);
+  expect(new Set(tasks.map(imageOf))).toEqual(new Set(["app:missing-2"]));
+});
+
 test.each([
   ["delay: 4s", 8],
   ["delay: 4s, monitor: 5s", 7],

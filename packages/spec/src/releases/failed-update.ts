@@ -25,8 +25,8 @@ export function isUnreached(view: SwarmState, proven: Service, place: Place): bo
   const wanted = tasks.filter(isWanted);
   if (wanted.length > 0) return !wanted.every(isLater);
   if (listWrites(proven.spec).length === 0) return true;
-  // Without a history, an earlier replica in this place may have left data that the failed version has migrated.
-  return tasks.length > 0 && !tasks.some((it) => isLater(it) && mayHaveRun(it));
+  // Unless the history reaches back to the previous version, it may have lost a task that has migrated the data.
+  return !tasks.every(isLater) && !tasks.some((it) => isLater(it) && mayHaveRun(it));
 }
 
 /** The leader also rejects tasks that are running. */
