@@ -231,6 +231,22 @@ test.each([
   ]);
 });
 
+test.each([
+  ["a host port", "ports: [{target: 80, published: 80, mode: host}],", ""],
+  ["reserved CPUs", "", "resources: {reservations: {cpus: '0.8'}},"],
+])("a dependency can take over %s from its client", async (_, ports, resources) => {
+  const { world } = await startSafe(1);
+  const toService = (isHolder) =>
+    `image: '${good}', ${isHolder ? ports : ""}
+      deploy: {${isHolder ? resources : ""} placement: {constraints: [node.id==node-1]}}`;
+  const toCommand = (isMoved) =>
+    deploy(`api: {${toService(isMoved)}}, web: {depends_on: [api], ${toService(!isMoved)}}`);
+  for (const isMoved of [false, true]) {
+    const { exitCode, stderr } = await world.run(toCommand(isMoved));
+    expect(exitCode, stderr).toBe(0);
+  }
+});
+
 test("services that depend on each other are updated together", async () => {
   const { world, run, readState } = await startSafe(1);
   await run(`service create --name one -l swarmkit.ts.depends-on=two=started ${good}`);

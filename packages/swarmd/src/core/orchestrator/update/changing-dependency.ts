@@ -9,6 +9,8 @@ import type { ReadView } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
+import { isStopping } from "../task-health.ts";
+import { isPlaced, needsCapacityOf } from "./task-places.ts";
 
 /** The interval between checks of a waiting update. */
 export const dependencyCheckMs: Millis = 500;
@@ -17,7 +19,19 @@ export function findChangingDependency(view: ReadView, service: Service): Servic
   const graph = new DependencyGraph(view);
   return [...dependenciesOf(service.spec).keys()]
     .flatMap((name) => view.find("service", { by: "name", name }))
-    .find((it) => isChanging(view, it) && !graph.isMutual(service, it));
+    .find(
+      (it) => isChanging(view, it) && !graph.isMutual(service, it) && !isInWayOf(view, service, it),
+    );
+}
+
+/** Whether the dependency's update waits for a port or resources that only the service's own update would free. */
+function isInWayOf(view: ReadView, service: Service, dependency: Service): boolean {
+  const tasks = view.find("task", { by: "service", serviceId: dependency.id });
+  const blocked = tasks.find((it) => isWanted(it) && !isPlaced(it) && it.status.err !== "");
+  if (blocked === undefined || tasks.some((it) => isStopping(view, it))) return false;
+  return view
+    .find("task", { by: "service", serviceId: service.id })
+    .some((it) => isTaskDirtyIn(view, service, it) && needsCapacityOf(view, blocked, it));
 }
 
 /**

@@ -65,15 +65,24 @@ export function needsPlaceOf(
   old: Task,
   yieldsResources = false,
 ): boolean {
-  const node = view.get("node", old.nodeId);
-  if (node === undefined || !takesTasks(node)) return false;
-  if (isTerminal(old.status.state) || !meetsConstraints(task.spec, node)) return false;
   const isInTheWay =
     localVolumesOf(task.spec).length > 0 ||
     sharesPort(task, old) ||
     sharesVolume(view, task, old) ||
     isCountedOut(view, task, old);
-  if (!isInTheWay && !yieldsResources) return false;
+  return (isInTheWay || yieldsResources) && fitsOnlyInstead(view, task, old, isInTheWay);
+}
+
+/** Like `needsPlaceOf`, for the task of another service. */
+export function needsCapacityOf(view: ReadView, task: Task, other: Task): boolean {
+  const isInTheWay = sharesPort(task, other) || sharesVolume(view, task, other);
+  return fitsOnlyInstead(view, task, other, isInTheWay);
+}
+
+function fitsOnlyInstead(view: ReadView, task: Task, old: Task, isInTheWay: boolean): boolean {
+  const node = view.get("node", old.nodeId);
+  if (node === undefined || !takesTasks(node)) return false;
+  if (isTerminal(old.status.state) || !meetsConstraints(task.spec, node)) return false;
   const allowance = new NodeAllowance(node.description?.resources);
   for (const other of view.find("task", { by: "node", nodeId: node.id })) {
     const isThere = other.id !== old.id && isPlaced(other) && !isTerminal(other.status.state);
