@@ -258,6 +258,11 @@ test.each([
     4004632,
     "wait 1; flush; file accept db /c=/srv/files/sub; file accept web /c=own method=dump; safe; file yes web replicas=1; ctl no node update h2 --availability pause; file no web /c=own:ro",
   ],
+  [
+    "constraints do not send a reader to a removed writer's copy unasked",
+    4006729,
+    "wait 1; safe; file accept db /a=/srv/files/sub; file accept web /a=own; file accept web /c=/srv/files/sub; file no web roles=/a=scratch; writing file accept db /a=own; file script web remove; file accept web /a=own:ro /b=/srv/photos; wait 6; file yes web remove; file accept web /a=own:ro method=pause roles=none host=h2",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

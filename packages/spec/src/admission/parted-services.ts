@@ -10,7 +10,7 @@ import { listCopies } from "../local-data/volume-index.ts";
 import { nameSome } from "../parse/index.ts";
 import { programOf } from "../pods/writers.ts";
 import { hasFeature } from "../policies/index.ts";
-import { isUnusedCopy } from "../records/volume-copies.ts";
+import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { stackOf } from "../stack/labels.ts";
 import { nodeName } from "../text/names.ts";
@@ -145,10 +145,17 @@ function isSentInPieces(
 function listHaving(mount: Mount, proposal: Proposal): readonly Node[] {
   const nodes = hostPathOf(mount)
     ? listEnclosing(mount).flatMap((path) => listHavingPath(proposal, path))
-    : listCopies(proposal.state, mount.source)
-        .filter((it) => it.state === "current" && !isUnusedCopy(it))
-        .flatMap((it) => findNodeOf(proposal.state, it) ?? []);
+    : listFilled(mount, proposal).flatMap((it) => findNodeOf(proposal.state, it) ?? []);
   return [...new Set(nodes)];
+}
+
+/** To a reader, the copy that a removed service has left is no substitute for one that a service writes to. */
+function listFilled({ readonly, source }: Mount, { state }: Proposal): readonly CopyRecord[] {
+  const all = listCopies(state, source).filter((it) => it.state === "current" && !isUnusedCopy(it));
+  const hasWriter = ({ serviceId }: CopyRecord): boolean => !!state.get("service", serviceId);
+  return readonly && all.some(hasWriter)
+    ? all.filter((it) => it.serviceId === "" || hasWriter(it))
+    : all;
 }
 
 /** A path has a record for each of its users, and each of them asks. */
