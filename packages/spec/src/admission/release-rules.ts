@@ -113,7 +113,9 @@ export function findDowngrade(
   const otherWay =
     undone.length > 0
       ? `the failed update of ${nameSome(undone)} has already been rolled back, so deploy a fix`
-      : `deploy files that keep the image of ${name}`;
+      : isUpdatePaused(found.holder)
+        ? `if it cannot, deploy a fix for ${name}`
+        : `deploy files that keep the image of ${name}`;
   const offers = services
     .filter(isUpdatePaused)
     .map((service) => chooseWayBack(state, { service }))

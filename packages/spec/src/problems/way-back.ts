@@ -83,13 +83,13 @@ export function adviseWayBack(
 ): Remedy | undefined {
   if (action === undefined) return undefined;
   if (data.length === 0) return advise(action, phrase);
-  const consent = risk === undefined ? "" : ` with ${formatShellLine(["--accept-risk", risk])}`;
+  const consent = risk === undefined ? "" : ` ${formatShellLine(["--accept-risk", risk])}`;
   const otherwise = restore === undefined ? "" : `, or roll back and then ${restore}`;
   // Without the action, no UI offers the rollback as one click.
   const { remedy } = advise(
     action,
     (run) =>
-      `decide whether the previous version can still read ${nameSome(data)}, which the new one may have changed: if so, run ${run}${consent}; if not, deploy a fix${otherwise}`,
+      `decide whether the previous version can still read ${nameSome(data)}, which the new one may have changed: if so, run ${run.slice(0, -1)}${consent}'; if not, deploy a fix${otherwise}`,
   );
   return { remedy };
 }

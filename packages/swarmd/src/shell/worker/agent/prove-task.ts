@@ -67,7 +67,7 @@ async function findClosedPort(
     if (!(await accepts(options, proof.peers, oldPorts, signal))) continue;
     do {
       if (clock.now() >= deadline)
-        return `the task did not accept connections on port ${ports.join(" or ")}, unlike the previous version; check its port and listen address, or give it a health check`;
+        return `the task did not accept connections on port ${ports.join(" or ")}, unlike the previous version; check its port and listen address, or give ${proof.ports.length > 0 ? "a slow start" : "a slow start or a new port"} a health check`;
       await pause(clock, probeEveryMs, signal);
     } while (!(await accepts(options, own, ports, signal)));
   }
