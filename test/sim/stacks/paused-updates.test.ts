@@ -277,3 +277,34 @@ test.each([
   world.advance(60_000);
   expect([readState(), listWanted()]).toEqual(["PAUSED", before]);
 });
+
+test.each([
+  ["", "", "ROLLBACK_COMPLETED"],
+  ["volumes: [/data]", "", "ROLLBACK_COMPLETED"],
+  ["", "volumes: [/data]", "ROLLBACK_COMPLETED"],
+  ["", "deploy: {update_config: {failure_action: pause}}", "PAUSED"],
+])(
+  "if an API with '%s' fails, its proxy with '%s' never gets the version that needs it",
+  async (own, other, state) => {
+    const { world, listTasks } = await startSafe(1);
+    const toCommand = (api, proxy) =>
+      deploy(
+        `api: {image: '${api}', ${own}}, proxy: {image: '${proxy}', depends_on: [api], ${other}}`,
+      );
+    await world.run(toCommand(good, "proxy:good-0"));
+    const seen = new Set();
+    let kills = 1;
+    world.onSecond = () => {
+      for (const task of listTasks()) seen.add(imageOf(task));
+      if (seen.has("app:exit-4") && kills-- > 0) world.listServing("shop_proxy")[0].kill();
+    };
+    const { exitCode, stderr } = await world.run(toCommand("app:exit-4", "proxy:good-1"));
+    expect(exitCode, stderr).not.toBe(0);
+    world.advance(60_000);
+    const [proxy] = world.view.find("service", { by: "name", name: "shop_proxy" });
+    expect([proxy.updateStatus.state, seen.has("proxy:good-1")]).toEqual([state, false]);
+    expect(world.listServing("shop_proxy")).toHaveLength(1);
+    expect((await world.run(toCommand("app:good-2", "proxy:good-1"))).exitCode).toBe(0);
+    expect(seen).toContain("proxy:good-1");
+  },
+);

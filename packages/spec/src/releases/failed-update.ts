@@ -1,18 +1,22 @@
-// Once a failure has paused a safe update, the instances that it has not reached keep the previous version, so that
-// crashes, lost nodes and scaling cannot spread the failed one. Their tasks say which instances those are.
+// While a safe update is paused by a failure or waits for a dependency, the instances that it has not reached keep the
+// previous version, so that crashes, lost nodes and scaling cannot spread the new one. Their tasks say which those are.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import { isGlobal } from "../service-mode.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
 import { isTaskDirty } from "../task-dirty.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import { hasSafeUpdates, listWrites } from "./update-rules.ts";
 
 export type Place = Pick<Task, "nodeId" | "slot">;
 
 /** Also true for a held update, so the caller must look for a hold first. */
-export function isSafeUpdatePaused(view: SwarmState, service: Service): boolean {
+export function isSafeUpdateStalled(view: SwarmState, service: Service): boolean {
   const { previousSpec, spec, updateStatus } = service;
-  if (updateStatus?.state !== "PAUSED" || previousSpec === undefined) return false;
+  if (updateStatus === undefined || previousSpec === undefined) return false;
+  const { message, state } = updateStatus;
+  const isWaiting = state === "UPDATING" && wireTexts.awaitsDependency.parse(message);
+  if (state !== "PAUSED" && !isWaiting) return false;
   return hasSafeUpdates(spec, findCluster(view)?.spec);
 }
 

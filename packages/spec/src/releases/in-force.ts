@@ -6,7 +6,7 @@ import { withCurrentCredentials } from "../pods/updates.ts";
 import { isGlobal } from "../service-mode.ts";
 import { findResource, type SwarmState } from "../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
-import { isSafeUpdatePaused, isUnreached, type Place } from "./failed-update.ts";
+import { isSafeUpdateStalled, isUnreached, type Place } from "./failed-update.ts";
 import { type HoldRecord, holdRecords } from "./holds.ts";
 import { addNetworks, mergeSpecs, networksOf, withNetworks } from "./merge-specs.ts";
 import { readSpecPayload } from "./versions.ts";
@@ -60,7 +60,7 @@ export function isPinned(view: SwarmState, service: Service, place: Place): bool
 export function findVersionFor(view: SwarmState, service: Service, place: Place): Service {
   const { newest, pinned } = findInForce(view, service);
   if (pinned !== undefined) return isPinned(view, service, place) ? pinned : newest;
-  if (!isSafeUpdatePaused(view, newest)) return newest;
+  if (!isSafeUpdateStalled(view, newest)) return newest;
   const proven = toProven(newest, newest.spec.replicated);
   return isUnreached(view, proven, place) ? proven : newest;
 }

@@ -17,6 +17,7 @@ export const wireTexts = {
     "^restarted without a manager after exit code {}, attempt {}",
   ) as WireText,
   startFailed: define("^starting container failed") as WireText,
+  awaitsDependency: define("^update waits for the update of {}") as WireText,
   startOverdue: define("it did not pass its health check in time") as WireText,
   /** A container or a process. */
   unhealthy: define("unhealthy {}") as WireText,

@@ -2,24 +2,73 @@
 // Its first task could otherwise exit for lack of a database, and a good version would count as failed.
 import type { Service } from "@swarmkit/proto/types";
 import { isJob, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
+import { findVersionFor } from "@swarmkit/spec/in-force";
+import { isPausedByFailure } from "@swarmkit/spec/problems";
 import { dependenciesOf } from "@swarmkit/spec/stack";
+import { serviceName } from "@swarmkit/spec/text";
+import { listUnstated } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
 import { DependencyGraph } from "../../model/dependency-graph.ts";
-import type { ReadView } from "../../store/types.ts";
+import type { Batch, ReadView } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
 import { isStopping } from "../task-health.ts";
 import { isPlaced, needsCapacityOf } from "./task-places.ts";
+import { planUpdate } from "./update-plan.ts";
+import { writeAwaited, writePaused, writeRolledBack } from "./update-status.ts";
 
 /** The interval between checks of a waiting update. */
-export const dependencyCheckMs: Millis = 500;
+const checkMs: Millis = 500;
 
-export function findChangingDependency(view: ReadView, service: Service): Service | undefined {
+export class DependencyWait {
+  /** When to check again. */
+  dueAt: Millis | undefined;
+  /** The dependencies that have been seen changing. One that had failed before is no part of this release. */
+  readonly #awaitedIds = new Set<string>();
+
+  /** Returns whether the update may begin. It ends without a task if the version that it may need has failed. */
+  check(store: Batch, service: Service, now: Millis): "waiting" | "ready" | "ended" {
+    const { failureAction } = planUpdate(store, service);
+    const failed = [...this.#awaitedIds]
+      .flatMap((id) => store.get("service", id) ?? [])
+      .find(hasFailed);
+    if (failed !== undefined && failureAction !== "CONTINUE") {
+      const reason = `it depends on ${serviceName(failed)}, whose update has not succeeded`;
+      const write =
+        failureAction === "ROLLBACK" || isUntouched(store, service) ? writeRolledBack : writePaused;
+      store.update((transaction) => write(transaction, service, { taskId: "", reason, now }));
+      return "ended";
+    }
+    const changing = listChanging(store, service);
+    for (const { id } of changing.filter((it) => !hasFailed(it))) this.#awaitedIds.add(id);
+    const [first] = changing;
+    this.dueAt = first && now + checkMs;
+    store.update((transaction) => writeAwaited(transaction, service, first));
+    return first === undefined ? "ready" : "waiting";
+  }
+}
+
+/** Safe updates pause only because data may have been migrated, which a version that has reached no replica cannot have done. */
+function isUntouched(view: ReadView, service: Service): boolean {
+  if (!listUnstated(service.spec).includes("failure-action")) return false;
+  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  const index = service.previousSpecVersion?.index;
+  return (
+    tasks.length > 0 &&
+    tasks.every((task) => findVersionFor(view, service, task).specVersion?.index === index)
+  );
+}
+
+function hasFailed(service: Service): boolean {
+  return isPausedByFailure(service) || !!service.updateStatus?.state.startsWith("ROLLBACK");
+}
+
+function listChanging(view: ReadView, service: Service): readonly Service[] {
   const graph = new DependencyGraph(view);
   return [...dependenciesOf(service.spec).keys()]
     .flatMap((name) => view.find("service", { by: "name", name }))
-    .find(
+    .filter(
       (it) => isChanging(view, it) && !graph.isMutual(service, it) && !isInWayOf(view, service, it),
     );
 }

@@ -4,6 +4,7 @@
 import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/proto/types";
 import { isUpdateUnderWay } from "@swarmkit/spec";
 import { holdRecords } from "@swarmkit/spec/releases";
+import { serviceName, wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findHold, findRollbackSpec, writeHold } from "../../records/holds.ts";
 import { removeRecord } from "../../records/records.ts";
@@ -13,10 +14,10 @@ import { updateService } from "../writes.ts";
 import { findRollbackObstacle } from "./rollback-obstacle.ts";
 
 const inProgress = "update in progress";
-const awaiting = "update waits for the update of ";
 
-/** A task failure during an update. */
+/** A failure during an update. */
 export interface UpdateFailure {
+  /** Empty if the update has not begun. */
   readonly taskId: string;
   /** Set if the task has not terminated, and so has no error message of its own. */
   readonly reason?: string;
@@ -46,8 +47,10 @@ export function writeAwaited(
   dependency: Service | undefined,
 ): void {
   const before = service.updateStatus?.message ?? "";
-  const message = dependency ? awaiting + dependency.spec.annotations.name : inProgress;
-  if (message !== before && (before === inProgress || before.startsWith(awaiting)))
+  const message = dependency
+    ? wireTexts.awaitsDependency.format(serviceName(dependency))
+    : inProgress;
+  if (message !== before && (before === inProgress || wireTexts.awaitsDependency.parse(before)))
     writeState(transaction, service, { state: "UPDATING", message });
 }
 
@@ -73,7 +76,9 @@ export function writePaused(
 ): void {
   const hold = findHold(transaction, service);
   if (hold !== undefined) {
-    const why = `task ${failure.taskId}${failure.reason === undefined ? " exited" : `: ${failure.reason}`}`;
+    const { reason, taskId } = failure;
+    const why =
+      reason === undefined ? `task ${taskId} exited` : `${taskId && `task ${taskId}: `}${reason}`;
     writeHold(transaction, service, { ...hold, failure: why }, failure.now);
     return;
   }
@@ -135,6 +140,7 @@ export function writeGivenUp(
 
 /** Uses SwarmKit's message, which clients display, and appends the reason if there is one. */
 function explain(what: string, { taskId, reason }: UpdateFailure): string {
+  if (taskId === "") return `${what}: ${reason}`;
   const text = `${what} due to failure or early termination of task ${taskId}`;
   return reason === undefined ? text : `${text}: ${reason}`;
 }

@@ -27,7 +27,7 @@ import { hasStoppedSpared, shouldPullFirst } from "../restart/pull-first.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isRunning } from "../task-health.ts";
 import { createTask } from "../writes.ts";
-import { dependencyCheckMs, findChangingDependency } from "./changing-dependency.ts";
+import { DependencyWait } from "./changing-dependency.ts";
 import { makeRoom } from "./make-room.ts";
 import { hasProof, isUnproved, proofCheckMs, requireProof } from "./proofs.ts";
 import { settleInstance } from "./settle-instance.ts";
@@ -39,7 +39,6 @@ import { planUpdate, rollsBack, stopsFirst, type UpdatePlan } from "./update-pla
 import { type Slot, UpdateSlots } from "./update-slots.ts";
 import {
   type UpdateFailure,
-  writeAwaited,
   writeCompleted,
   writeGivenUp,
   writePaused,
@@ -84,9 +83,8 @@ export class Updater {
   /** With safe updates, when the last new task started. Its proof counts toward the final monitor period. */
   #lastStartAt: Millis | undefined;
   #monitorUntil: Millis | undefined;
-  /** Whether the update has yet to wait for its dependencies, and when it checks them next. */
-  #awaitsDependencies: boolean;
-  #dependenciesDueAt: Millis | undefined;
+  /** Set until a safe update may begin. */
+  #dependencies: DependencyWait | undefined;
   #isOver = false;
 
   constructor(options: UpdaterOptions) {
@@ -94,7 +92,8 @@ export class Updater {
     this.#serviceId = options.service.id;
     this.#plan = options.plan;
     this.#hasProved = options.plan.isRollback;
-    this.#awaitsDependencies = options.plan.proofMs !== undefined && !options.plan.isRollback;
+    if (options.plan.proofMs !== undefined && !options.plan.isRollback)
+      this.#dependencies = new DependencyWait();
     this.#watched = new WatchedTasks(this.#plan);
     this.#restarts = options.restarts;
   }
@@ -107,7 +106,7 @@ export class Updater {
     const service = this.#findService(store);
     if (service === undefined) return;
     const world = { store, service, now };
-    this.#awaitsDependencies &&= begun.length === 0;
+    if (begun.length > 0) this.#dependencies = undefined;
     this.#hasRun = clean.some(({ status }) => status.state === "RUNNING");
     this.#hasProved ||= clean.some(
       (it) => isRunning(it) && !isUnproved(store, it, this.#plan.proofMs, now),
@@ -150,6 +149,7 @@ export class Updater {
 
   /** Advances the update as far as possible. */
   run(store: Batch, now: Millis): void {
+    if (this.#isHeldBack(store, now)) return;
     const service = this.#findService(store);
     if (service === undefined) {
       this.#isOver = true;
@@ -157,7 +157,7 @@ export class Updater {
     }
     const world = { store, service, now };
     for (const slot of this.#slots.takeDue(now)) this.#look(world, slot);
-    if (this.#isOver || this.#isHeldBack(world)) return;
+    if (this.#isOver) return;
     this.#beginUnplaced(world);
     // A slot may fail as soon as it is started.
     while (!this.#isOver && this.#slots.inWorkCount < this.#plan.parallelism) {
@@ -194,16 +194,15 @@ export class Updater {
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#slots.nextDeadline(), this.#monitorUntil, this.#dependenciesDueAt]);
+    return earliest([this.#slots.nextDeadline(), this.#monitorUntil, this.#dependencies?.dueAt]);
   }
 
-  #isHeldBack({ now, service, store }: World): boolean {
-    if (!this.#awaitsDependencies) return false;
-    const dependency = findChangingDependency(store, service);
-    this.#awaitsDependencies = dependency !== undefined;
-    this.#dependenciesDueAt = dependency && now + dependencyCheckMs;
-    store.update((transaction) => writeAwaited(transaction, service, dependency));
-    return this.#awaitsDependencies;
+  #isHeldBack(store: Batch, now: Millis): boolean {
+    const service = this.#dependencies && this.#findService(store);
+    const verdict = service && this.#dependencies?.check(store, service, now);
+    if (verdict === "ended") this.#isOver = true;
+    if (verdict === "ready") this.#dependencies = undefined;
+    return verdict === "waiting" || verdict === "ended";
   }
 
   /** Returns the service, provided that this update is still current and not paused. */
