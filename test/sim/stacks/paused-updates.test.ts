@@ -161,6 +161,7 @@ test.each([
       counts.push(world.listServing("shop_api").filter((it) => it.isSound).length);
     const { exitCode, stderr } = await world.run(deploy(`api: {image: 'app:exit-3'}, ${proxy}`));
     expect(exitCode).toBe(8);
+    expect(stderr.includes("it ran beside the previous version")).toBe(count > 0);
     for (const report of [stderr, world.listProblems()[0].title])
       expect(report).toMatch(count > 0 ? /still serving/ : /serving.* again/);
     expect(Math.min(...counts)).toBe(count);

@@ -25,7 +25,7 @@ import {
   isRestored,
 } from "./explain-update.ts";
 import type { Detection, Verdicts } from "./problem.ts";
-import { findHookTask, hasOpenFailure, noteHook } from "./release-history.ts";
+import { annotateRollback, findHookTask, hasOpenFailure } from "./release-history.ts";
 import { hasSurvivor, isDown } from "./service-health.ts";
 import {
   type Assessment,
@@ -243,7 +243,7 @@ function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<C
       : "its update is paused",
     reasons: explainUpdate(service, tasks, nowMs, wayBack, isRollback).map((reason) => ({
       ...reason,
-      why: noteHook(reason.why, state, service),
+      why: annotateRollback(reason.why, state, service),
     })),
     taskId: (hasFailed ? failed?.id : undefined) ?? "",
     changedAt: toMs(service.meta.updatedAt),

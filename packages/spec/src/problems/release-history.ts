@@ -1,10 +1,12 @@
 // What the records of hooks and deployments add to the report of a failed update.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { type RunRecord, revisionRecords, runRecords, stackRecords } from "../releases/index.ts";
+import { readProof } from "../releases/proof.ts";
+import { listUnstated } from "../releases/update-rules.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findResources, listRecords, type SwarmState } from "../swarm-state.ts";
 import { newestFirst, toMs } from "../text/time.ts";
-import { hasUpdateFailed } from "./explain-update.ts";
+import { findFailedInUpdate, hasUpdateFailed } from "./explain-update.ts";
 
 /** Returns the failed task of the service's latest pre-deploy hook. */
 export function findHookTask(state: SwarmState, serviceId: string): Task | undefined {
@@ -20,14 +22,29 @@ export function findRunTask(state: SwarmState, jobId: string): Task | undefined 
     .sort(newestFirst)[0];
 }
 
-/** Adds to the cause of a rollback that the version's hook has succeeded, because the old version now runs on its result. */
-export function noteHook(why: string, state: SwarmState, { id, updateStatus }: Service): string {
-  if (!updateStatus?.state.startsWith("ROLLBACK")) return why;
+/** Adds to the cause of a rollback what the failed task's log cannot show. */
+export function annotateRollback(why: string, state: SwarmState, service: Service): string {
+  if (!service.updateStatus?.state.startsWith("ROLLBACK")) return why;
+  return [why, ...noteOverlap(state, service), ...noteHook(state, service)].join("; ");
+}
+
+/** A service that others depend on starts first although it names no port, and may be a scheduler that takes a lock. */
+function noteOverlap(state: SwarmState, service: Service): readonly string[] {
+  const tasks = state.find("task", { by: "service", serviceId: service.id });
+  const failed = findFailedInUpdate(service, tasks);
+  if (failed?.status.state !== "FAILED" || readProof(failed)?.ports.length !== 0) return [];
+  return listUnstated(service.spec).includes("order")
+    ? ["it ran beside the previous version, which the update order stop-first prevents"]
+    : [];
+}
+
+/** The old version now runs on the hook's result. */
+function noteHook(state: SwarmState, { id }: Service): readonly string[] {
   const run = findLatestHook(state, id);
-  if (run?.result !== "succeeded") return why;
+  if (run?.result !== "succeeded") return [];
   const undone = findLatest(listRecords(state, revisionRecords, `${id}/`).values());
-  if (!undone?.createdAt || run.startedAt < undone.createdAt) return why;
-  return `${why}; its pre-deploy hook has already run, and a rollback does not undo a migration`;
+  if (!undone?.createdAt || run.startedAt < undone.createdAt) return [];
+  return ["its pre-deploy hook has already run, and a rollback does not undo a migration"];
 }
 
 /** Whether the service's latest update has failed, and nothing has settled that yet. */

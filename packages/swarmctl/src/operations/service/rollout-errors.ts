@@ -12,7 +12,7 @@ import {
   suggestStartPeriod,
   type WayBack,
 } from "@swarmkit/spec/problems";
-import { findHookTask, noteHook } from "@swarmkit/spec/release-history";
+import { annotateRollback, findHookTask } from "@swarmkit/spec/release-history";
 import { findHookObstacle } from "@swarmkit/spec/releases";
 import type { Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
@@ -72,7 +72,7 @@ export async function explainEnd(
       task: hasHookFailed(verdict) ? findHookTask(state, id) : undefined,
       why:
         verdict.kind === "rolled-back" && service
-          ? noteHook(error.parts.why, state, service)
+          ? annotateRollback(error.parts.why, state, service)
           : undefined,
     })).catch(skipFailure)) ?? {};
   const log = task === undefined ? "" : await quoteLastLines(context, task);
