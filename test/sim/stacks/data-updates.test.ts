@@ -75,5 +75,6 @@ services:
     /may migrate.*shop_store: app.*shop_api: app/s,
   );
   world.push("app:1");
+  expect((await world.run({ line: "image update shop_store", answer: false })).exitCode).toBe(1);
   expect((await world.run({ line: "image update --all --yes", answer: false })).exitCode).toBe(0);
 });

@@ -58,7 +58,7 @@ export const imageUpdate: AnyCommand = defineCommand<Flags>({
     if (outdated.length + failed.length === 0 && flags.quiet !== true)
       context.tell("There is nothing to update\n");
     for (const one of outdated) tellRisks(context, one);
-    if (!isDry && !isNamed && flags.yes !== true) await confirmData(context, outdated);
+    if (!isDry && flags.yes !== true) await confirmData(context, outdated);
     if (isDry && outdated.length > 0)
       await showTaskPlan(
         context,
@@ -124,7 +124,7 @@ async function confirmData(
   throw new CliError("failed", {
     what: "nothing was updated",
     why: "you did not confirm",
-    remedy: "name the services to update, or use --yes",
+    remedy: "back the data up and confirm, or name only the services without data",
   });
 }
 
