@@ -400,8 +400,9 @@ test("both lists, and a deployer, tell the truth about a volume that is no longe
   await world.ctl("stack rm shop");
   expect(await world.ctl("volume ls --local")).toMatch(/shop_data .* unmounted /);
   world.role = "deployer";
-  for (const line of ["volume ls --old", "volume revert shop_data"])
+  for (const line of ["volume ls --old", "volume revert other_data"])
     expect((await world.run({ line, user })).stderr).toContain("ask an administrator");
+  expect((await world.run({ line: "volume ls --old", user })).stdout).toContain("shop_data");
 });
 
 test("a prune leaves the old copy that a move has left of protected data", async () => {

@@ -15,7 +15,7 @@ import type { LocalVolume } from "../../format/local-data/local-volumes.ts";
 import { nameSome } from "../../format/names.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import { formatRelative } from "../../format/time.ts";
-import { checkNotHidden } from "../../operations/caller-rights.ts";
+import { checkNotHidden, findGrant } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
@@ -79,7 +79,9 @@ export async function listOld(
     makeRows: async () => ({ headings, rows }),
   });
   if (copies.length === 0 || !showsTable(flags)) return;
-  context.tell("To put one back, run 'swarmctl volume revert NAME --node NODE'\n");
+  const isDeployer = (await findGrant(context.client))?.role === "deployer";
+  const who = isDeployer ? "ask an administrator to " : "";
+  context.tell(`To put one back, ${who}run 'swarmctl volume revert NAME --node NODE'\n`);
   await noteShares(context, copies);
 }
 
