@@ -371,7 +371,7 @@ test.each([
   [
     "new constraints do not take a replica from the first files that it writes as it stops",
     "safe; flush; flags accept solo /c=/srv/files; wait 6; flags script solo host=h2; wait 10",
-    { started: 1 },
+    { started: 2 },
   ],
   [
     "a hook does not hold a service on the mounts from before an unfinished update",
