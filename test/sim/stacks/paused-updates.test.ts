@@ -281,6 +281,7 @@ test.each([
 
 test.each([
   ["", "", "ROLLBACK_COMPLETED"],
+  ["deploy: {update_config: {order: stop-first}}", "", "ROLLBACK_COMPLETED"],
   ["volumes: [/data]", "", "ROLLBACK_COMPLETED"],
   ["", "volumes: [/data]", "ROLLBACK_COMPLETED"],
   ["", "deploy: {update_config: {failure_action: pause}}", "PAUSED"],
@@ -297,10 +298,16 @@ test.each([
     let kills = 1;
     world.onSecond = () => {
       for (const task of listTasks()) seen.add(imageOf(task));
-      if (seen.has("app:exit-4") && kills-- > 0) world.listServing("shop_proxy")[0].kill();
+      if (
+        own !== "deploy: {update_config: {order: stop-first}}" &&
+        seen.has("app:exit-4") &&
+        kills-- > 0
+      )
+        world.listServing("shop_proxy")[0].kill();
     };
     const { exitCode, stderr } = await world.run(toCommand("app:exit-4", "proxy:good-1"));
     expect(exitCode, stderr).not.toBe(0);
+    if (state !== "PAUSED") expect(stderr).toContain("Error: service shop_api");
     world.advance(60_000);
     const [proxy] = world.view.find("service", { by: "name", name: "shop_proxy" });
     expect([proxy.updateStatus.state, seen.has("proxy:good-1")]).toEqual([state, false]);

@@ -34,7 +34,9 @@ function noteOverlap(state: SwarmState, service: Service): readonly string[] {
   const failed = findFailedInUpdate(service, tasks);
   if (failed?.status.state !== "FAILED" || readProof(failed)?.ports.length !== 0) return [];
   return listUnstated(service.spec).includes("order")
-    ? ["it ran beside the previous version, which the update order stop-first prevents"]
+    ? [
+        "it ran beside the previous version, so if its log shows a lock that the other holds, use the update order stop-first",
+      ]
     : [];
 }
 

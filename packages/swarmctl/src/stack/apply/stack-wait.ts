@@ -127,9 +127,20 @@ export class StackWait {
     const line = `${watched.name} was rolled back; waiting for the updates in progress: ${names.join(", ")}`;
     if (!this.#isQuiet) this.#context.tell(`${line}\n`);
     const next = await this.#watch?.settle(this.#written);
-    const failure = next && toOutcome(next.watched) === "failed" ? next : first.failure;
+    const failure =
+      next && toOutcome(next.watched) === "failed" ? next : this.#findCause(first.failure);
     // The way back depends on what the other services have run by now.
     return { failure, error: await this.#explain(failure) };
+  }
+
+  /** A service that is rolled back because of its dependency has no failed task, and finishes first. */
+  #findCause(first: WatchFailure): WatchFailure {
+    const others = [...this.#written].flatMap((name) => this.#findWatched(name) ?? []);
+    for (const watched of [first.watched, ...others]) {
+      const { verdict } = watched.progress;
+      if (verdict.kind === "rolled-back" && verdict.task !== undefined) return { watched, verdict };
+    }
+    return first;
   }
 
   #findWatched(name: string): WatchedService | undefined {
