@@ -1,5 +1,7 @@
 // A swarm of local swarmd processes, each with its own state directory, controlled through the built swarmctl. Used by
 // the quickstart, tests and benchmarks.
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { swarmctlOptions } from "../base/node-options.ts";
@@ -290,12 +292,19 @@ function apiOf(node: LocalNode): SwarmApi {
 
 /** Returns an unused loopback port. Another process can take it, so use it only where a program cannot bind port 0. */
 export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
-  const address = server.address();
-  await new Promise<void>((done) => server.close(() => done()));
-  if (address === null || typeof address === "string") throw new Error("no TCP port to be had");
-  return address.port;
+  for (;;) {
+    // The kernel could give an ephemeral port to another socket before the caller binds it. Swarms publish from 30000.
+    const port = randomInt(20_000, 30_000);
+    const server = createServer().listen(port, "127.0.0.1");
+    try {
+      await once(server, "listening");
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EADDRINUSE") continue;
+      throw error;
+    }
+    await once(server.close(), "close");
+    return port;
+  }
 }
 
 function outputOf(
