@@ -85,7 +85,7 @@ describe.runIf(isPossible)("a deployer", () => {
     restore();
     expect([status, stderr]).toEqual([
       7,
-      expect.stringMatching(/no such column.*pre-deploy hook failed/s),
+      expect.stringMatching(/pre-deploy hook failed.*no such column/s),
     ]);
     await untilRelease("2");
   });
