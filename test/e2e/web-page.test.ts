@@ -191,10 +191,10 @@ describe.runIf(isPossible)("screens", () => {
 });
 
 describe.runIf(isPossible)("details", () => {
-  test("the overview marks flags as code, offers only logs that can exist, and has room for names", async () => {
+  test("the overview marks commands as code, offers only logs that can exist, and has room for names", async () => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await visit("overview");
-    await page.locator("code", { hasText: /^--constraint-add$/ }).waitFor();
+    await page.locator("code", { hasText: /^swarmctl .* --constraint-add NEW$/ }).waitFor();
     expect(await link("Logs of unplaced").count()).toBe(0);
     expect((await page.locator("th", { hasText: "Service" }).boundingBox())?.width).toBeGreaterThan(
       240,

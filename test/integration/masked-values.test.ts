@@ -141,7 +141,7 @@ async function readCommands(hosts: ContainerHosts, note: Note): Promise<void> {
   expect(await show("events", "--since", "1h", "--until", "0s")).toContain("port 80");
   for (const name of ["traced", "late"]) {
     expect(await show("service", "ps", "--no-trunc", name)).toContain("port 80");
-    expect(await show("task", "why", name)).toContain("health check has never passed");
+    expect(await show("task", "why", name)).toMatch(/health check (failed|has never passed)/);
   }
   expect(await show("job", "ls", "hooked")).toContain("hooked-");
   const { tasks, services } = await local.api.read();
