@@ -1,9 +1,12 @@
 // Each rule's case reaches the leader through every entry point that can express it, and all of them see the same finding.
+
 import { expect, onTestFinished, test } from "vitest";
 import {
   admissionRules,
+  listMovedRoutes,
   readFindings,
   readIntent,
+  toAdmittedChange,
   withIntent,
 } from "../../../packages/spec/src/admission/index.ts";
 import {
@@ -26,8 +29,8 @@ import { deriveEvents } from "../../../packages/swarmd/src/core/events/derive-ev
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { aNode, aService, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
-import { AdmissionSwarm } from "./admission-swarm.ts";
 import { sendToDockerApi } from "./docker-requests.ts";
+import { Swarm } from "./user-swarm.ts";
 
 const changePassword = "service update -d db --env-add POSTGRES_PASSWORD=new";
 const inShop = "--label com.docker.stack.namespace=shop";
@@ -38,6 +41,56 @@ const putHome = (tx) =>
     relativePaths: ["/shop/data"],
     movedPaths: new Map([["/old/data", "/shop/data"]]),
   });
+
+const judged =
+  /^(?:(?:Create|Update|Restore|Remove)Service|PromoteUpdate|UpdateNode|CreateNetwork|CheckChanges|PlanChanges|AddUser)$/;
+
+/** An older leader is one that reports nothing, and checks only the validity of each request. No task listens on port 81. */
+class AdmissionSwarm extends Swarm {
+  isOlder = false;
+  requests = [];
+
+  extendHandlers(given) {
+    const handlers = {
+      ...given,
+      GetGateway: () => ({}),
+      ResolveImage: ({ image }) => ({
+        image: image.replace("moving:1", `$&@sha256:${"a".repeat(64)}`),
+      }),
+      ListManagers: () => ({ managers: [{ usersAddress: "manager:4243" }] }),
+      AddUser: (request) =>
+        this.swarm.write((tx) => admitted("AddUser", () => succeed({}))(request, tx, {})).value,
+    };
+    const engine = { labels: { "swarmkit.ts.features": "admission" } };
+    const leader = { managerStatus: { leader: true }, description: { engine } };
+    const wrapped = Object.keys(handlers)
+      .filter((name) => judged.test(name))
+      .map((name) => [
+        name,
+        (request) => {
+          this.requests.push([name, request]);
+          const changes = request.changes ?? [toAdmittedChange(name, request)];
+          this.closedRoutes = listMovedRoutes(this.view, changes).filter(({ port }) => port === 81);
+          if (!this.isOlder) return handlers[name](request);
+          return {
+            ...handlers[name](withIntent(request, { isReviewed: true })),
+            findings: [],
+            isReviewed: false,
+          };
+        },
+      ]);
+    const ListNodes = (request) =>
+      request.filters?.roles.length && !this.isOlder
+        ? { nodes: [leader] }
+        : given.ListNodes(request);
+    return { ...handlers, ...Object.fromEntries(wrapped), ListNodes };
+  }
+
+  change(write) {
+    this.swarm.write((tx) => succeed(write(tx)));
+    this.swarm.settle();
+  }
+}
 
 const create = (flags, name = "db", image = "db:1") =>
   `service create -d --name ${name} ${flags} ${image}`;

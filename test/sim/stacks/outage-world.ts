@@ -139,11 +139,11 @@ export class OutageWorld extends DeployWorld {
     agent.reports = (now) =>
       reports(now).map(({ status, taskId }) => {
         const isSick = this.#sick.has(taskId) && status?.state === "RUNNING";
-        if (this.#late.has(taskId) && status?.state !== "RUNNING") {
-          const isStarting = status?.state === "STARTING";
+        if (this.#late.has(taskId) && status && status.state !== "RUNNING") {
+          const isStarting = status.state === "STARTING";
           const end = isStarting
             ? { message: "unhealthy" }
-            : { state: "FAILED", message: "starting" };
+            : { state: "FAILED" as const, message: "starting" };
           return { taskId, status: { ...status, ...end, err: lateError } };
         }
         if (isSick) return { taskId, status: { ...status, message: "unhealthy" } };
