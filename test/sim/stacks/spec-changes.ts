@@ -93,6 +93,8 @@ export const policyChanges: Record<string, Change> = {
   "zone-max": "1",
   "health-grace": "1m",
   "keep-digest": "true",
+  "keep-identity": "true",
+  cluster: "ring",
   "auto-update": { rejected: "true" },
   pin: "site",
   "pre-deploy": "false again",

@@ -267,6 +267,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     beforeDowngrade:
       "run 'swarmctl cluster update --defaults docker' first, and follow the other steps in docs/reference/downgrades.md",
   },
+  clusters: {
+    title: "--cluster and --keep-identity",
+    since: "0.6.0",
+    consequence:
+      "replicas lose their hostnames and addresses, and a cluster's members stop together",
+    firstUse: "consent",
+    promotion: "consent",
+  },
 };
 
 /** Names the objects that use the feature. Empty if it is not in use. */

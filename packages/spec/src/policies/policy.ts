@@ -33,6 +33,7 @@ export const leaderFeatures = [
   "receiver-options",
   "directories",
   "safe-defaults",
+  "clusters",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

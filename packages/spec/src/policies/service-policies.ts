@@ -9,6 +9,7 @@ import { cronPolicies } from "./cron-policies.ts";
 import { dataPolicies } from "./data-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
 import { autoUpdatePolicy } from "./image-policies.ts";
+import { memberPolicies } from "./member-policies.ts";
 import { placementPolicies } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { releasePolicies } from "./release-policies.ts";
@@ -100,6 +101,7 @@ export const servicePolicies: readonly Policy[] = [
   stickyPolicy,
   stickyVolumesPolicy,
   ...dataPolicies,
+  ...memberPolicies,
   ...placementPolicies,
   ...releasePolicies,
   autoUpdatePolicy,

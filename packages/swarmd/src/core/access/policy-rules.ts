@@ -26,6 +26,7 @@ type Entry = readonly [label: string, rule: FieldRule<string>];
 /** These affect only the service itself. `stack-claims.ts` checks the routes and the ports. */
 const harmless: readonly string[] = [
   ...["auto-rebalance", "autoscale", "depends-on", "max-unavailable", "replace-after", "routes"],
+  ...["cluster", "keep-identity"],
   ...["mounts", "protect-data", "sticky", "sticky-volumes", "strategy", "zone-max"],
   ...[
     "health-grace",

@@ -165,6 +165,7 @@ const uses = {
   ],
   directories: [deployInHome, "service db"],
   "safe-defaults": [swarm(label("defaults", "safe")), "the swarm"],
+  clusters: [service(label("cluster", "ring")), "service db"],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 

@@ -1,0 +1,4 @@
+// Clustered applications, and the identity of a replica. The swarm's own `Cluster` object is unrelated.
+
+export { clusterPolicy, keepIdentityPolicy } from "../policies/member-policies.ts";
+export { clusterOf, findMemberServices, listClusters } from "./members.ts";
