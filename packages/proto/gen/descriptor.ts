@@ -551,7 +551,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 ports PortConfig repeated
 5 host_ports PortConfig repeated
 6 sticky bool
-7 stack string`,
+7 stack string
+8 is_member bool`,
   CarriedSubnet: `swarmkit.extension.v1.CarriedSubnet
 1 subnet string
 2 gateway string

@@ -883,6 +883,8 @@ export interface CarriedService extends Message {
   readonly sticky: boolean;
   /** The name of the service's stack, if any. */
   readonly stack: string;
+  /** Whether the tasks are members of a cluster, which must find each other before they can become healthy. */
+  readonly isMember: boolean;
 }
 
 /** A subnet of a network. */

@@ -28,7 +28,10 @@ export function isInOvertime({ message, state }: TaskStatus): boolean {
 
 /** Takes the labels of a task or its container. Zero if the first verdict of the health check ends the task. */
 export function overtimeMsMax(labels: Readonly<Record<string, string>>): number {
-  return Number(readLabel(labels, taskMarkers.overtime)) || 0;
+  const limit = readLabel(labels, taskMarkers.overtime);
+  // A member may be waiting for its peers. Only a move, which can take it back, has a reason to give up.
+  if (taskMarkers.member in labels && limit !== "0") return Number.POSITIVE_INFINITY;
+  return Number(limit) || 0;
 }
 
 /** Whether the task is running and not unhealthy. */
@@ -42,8 +45,14 @@ export function isUnrouted(task: Task): boolean {
 }
 
 /** How long the task may stay unhealthy before it is stopped. Zero for a job, which would otherwise never finish. */
-export function unhealthyMsMax({ jobIteration, spec: { container } }: Task): number {
+export function unhealthyMsMax(task: Task): number {
+  const { annotations, jobIteration, serviceAnnotations, spec } = task;
+  const { container } = spec;
   if (container === undefined || jobIteration !== undefined) return 0;
-  if (readTaskPolicy(healthActionPolicy, container) === "restart") return 0;
+  // A member fails its check when its cluster has lost the majority, and a restart would delay the recovery.
+  const mayAwaitPeers =
+    taskMarkers.member in annotations.labels &&
+    !readLabel(serviceAnnotations.labels, healthActionPolicy.label);
+  if (!mayAwaitPeers && readTaskPolicy(healthActionPolicy, container) === "restart") return 0;
   return readTaskPolicy(healthRestartAfterPolicy, container);
 }

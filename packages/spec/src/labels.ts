@@ -57,6 +57,8 @@ export const serviceMarkers = {
   gateway: "swarmkit.ts.gateway",
   /** The ID of the service for which the leader has created this job, as a cron run or a pre-deploy hook. */
   runOf: "swarmkit.ts.run-of",
+  /** On a job that has `runOf`: the slot whose identity it takes. A global service has slot 0. */
+  standsIn: "swarmkit.ts.stands-in",
   /** On the job of `service run` or `task debug`, which also has `runOf`. */
   oneOff: "swarmkit.ts.one-off",
   /** The ID of the task whose namespaces the job of `task debug` joins, followed by `/NAME` for a sidecar. */
@@ -107,6 +109,14 @@ export const taskMarkers = {
   overtime: "swarmkit.ts.overtime-ms",
   /** What the task must show before it counts as running, as JSON. */
   proof: "swarmkit.ts.proof",
+  /** The hostname of the task's replica, if the spec states none. */
+  hostname: "swarmkit.ts.hostname",
+  /** On a task that has its replica's addresses: `active`, or `standby` while another task may use them. */
+  keptAddresses: "swarmkit.ts.kept-addresses",
+  /** On the task of a cluster's member: the name under which its peers find it. */
+  member: "swarmkit.ts.cluster-member",
+  /** Only in assignments to a stand-in: the replica that its templates describe, as JSON. */
+  owner: "swarmkit.ts.owner",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
 } as const;
@@ -117,6 +127,8 @@ export const mountMarkers = {
   anonymous: "swarmkit.ts.anonymous",
   /** The source of the anonymous volume whose files a named volume gets before its first use. */
   takesOver: "swarmkit.ts.takes-over",
+  /** On the volume of a cluster's member: the name that the user has written, which is the start of its own. */
+  memberOf: "swarmkit.ts.member-of",
 } as const;
 
 /** Labels, options and attributes of other objects. */
@@ -160,6 +172,7 @@ export const resourceKinds = {
   unmounted: "swarmkit.ts.unmounted",
   volumeCopy: "swarmkit.ts.volume-copy",
   slot: "swarmkit.ts.slot",
+  identity: "swarmkit.ts.identity",
   slotLease: "swarmkit.ts.slot-lease",
   directory: "swarmkit.ts.directory",
   pathSurvey: "swarmkit.ts.path-survey",

@@ -21,6 +21,7 @@ import { splitMark } from "../pods/members.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
 import { isCronJob } from "../policies/cron-policies.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
+import { clusterPolicy } from "../policies/member-policies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
@@ -81,8 +82,8 @@ export function findUnreportedVolumes(
   const { after, before, isReplaced, name } = change;
   if (!before || !after.replicated?.replicas) return [];
   // swarmctl runs this rule too, where reading the swarm's defaults takes a request.
-  const readOwn = ({ annotations }: ServiceSpec): string | undefined =>
-    readLabel(annotations.labels, protectDataPolicy.label);
+  const readOwn = ({ annotations }: ServiceSpec): string =>
+    [protectDataPolicy, clusterPolicy].map((it) => readLabel(annotations.labels, it.label)).join();
   if (readOwn(before.spec) === readOwn(after)) return [];
   if (protectsData(state, before.spec) || !keepsAnonymousVolumes(state, after)) return [];
   const next = { ...before, spec: after, specVersion: undefined };

@@ -1,4 +1,14 @@
 // Clustered applications, and the identity of a replica. The swarm's own `Cluster` object is unrelated.
 
 export { clusterPolicy, keepIdentityPolicy } from "../policies/member-policies.ts";
+export {
+  findHostname,
+  findIdentity,
+  hasOwnData,
+  type Identity,
+  identityRecords,
+  keepsIdentity,
+  newIdentity,
+  toMemberName,
+} from "./identity.ts";
 export { clusterOf, findMemberServices, listClusters } from "./members.ts";

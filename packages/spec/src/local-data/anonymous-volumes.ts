@@ -23,11 +23,11 @@ import {
   toKeptMount,
   toKeptPrefix,
   toKeptSource,
-  toWrittenMounts,
   withMounts,
   withTakeoverOf,
 } from "./kept-mounts.ts";
 import { hasDriverSettings, hasStickyVolumes, isLocalVolume } from "./local-volumes.ts";
+import { withMemberVolumes } from "./member-volumes.ts";
 import { protectsData } from "./protection.ts";
 import { listSlotRecords } from "./slot-locator.ts";
 import { listCopies, listCopiesLike } from "./volume-index.ts";
@@ -52,7 +52,9 @@ export function withKeptMounts(state: SwarmState, spec: ServiceSpec): ServiceSpe
   const earlier = listEarlierMounts(state, spec);
   if (given.length === 0 && earlier.length === 0) return spec;
   const kept = [...earlier.map((it) => findOrigin(state, spec, it)), ...given].filter(isKeptMount);
-  const written = toWrittenMounts(given).map((it) => withTakeover(state, spec, it, earlier));
+  const written = withMemberVolumes(state, spec, earlier).map((it) =>
+    withTakeover(state, spec, it, earlier),
+  );
   const plain = { ...spec, task: withMounts(spec.task, written) };
   const imagePaths = kept
     .filter((it) => keptOriginOf(it) === "image" && !isOnlyHooks(state, spec, it))

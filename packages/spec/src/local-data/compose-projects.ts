@@ -8,6 +8,7 @@ import type { ListedContainer } from "./writers.ts";
 export const composeLabels = {
   project: "com.docker.compose.project",
   service: "com.docker.compose.service",
+  number: "com.docker.compose.container-number",
   directory: "com.docker.compose.project.working_dir",
   dependencies: "com.docker.compose.depends_on",
   oneOff: "com.docker.compose.oneoff",

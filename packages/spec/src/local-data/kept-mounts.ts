@@ -16,6 +16,7 @@ export type KeptOrigin = "spec" | "image";
 export type KeepingSpec = Pick<ServiceSpec, "annotations" | "global" | "task">;
 
 const keptName = /^([\w-]+)-anon\.(\d+|node)\.[\w-]*\.[0-9a-f]{8}$/;
+const slotSuffix = "-{{.Task.Slot}}";
 const slugLengthMax = 60;
 const noOptions: MountVolumeOptions = { labels: {}, nocopy: false, subpath: "" };
 const markerNames: readonly string[] = Object.values(mountMarkers);
@@ -35,6 +36,20 @@ export function isKeptMount(mount: Mount): boolean {
 /** Returns the source of the anonymous volume whose files the mount's volume gets before its first use. */
 export function takenOverBy({ volumeOptions }: Mount): string | undefined {
   return readLabel(volumeOptions?.labels, mountMarkers.takesOver);
+}
+
+/** Returns the name that the user has written for the volume of a cluster's member, and otherwise the mount's source. */
+export function writtenSourceOf({ source, volumeOptions }: Mount): string {
+  const written = readLabel(volumeOptions?.labels, mountMarkers.memberOf);
+  return written && source.startsWith(`${written}-`) && source.endsWith(slotSuffix)
+    ? written
+    : source;
+}
+
+/** Stored data depends on this name, so it must never change. */
+export function toMemberMount(mount: Mount, shortName: string): Mount {
+  const source = `${mount.source}-${shortName}${slotSuffix}`;
+  return withMountLabels({ ...mount, source }, { [mountMarkers.memberOf]: mount.source });
 }
 
 /** Identifies a path in one of a task's containers, however its mount spells it. */
@@ -138,7 +153,9 @@ export function toWrittenMounts(mounts: readonly Mount[]): readonly Mount[] {
   return mounts
     .filter((mount) => keptOriginOf(mount) !== "image")
     .map((mount) => (isKeptMount(mount) ? { ...toPlainMount(mount), source: "" } : mount))
-    .map((mount) => (isMarked(mount) ? toPlainMount(mount) : mount));
+    .map((mount) =>
+      isMarked(mount) ? { ...toPlainMount(mount), source: writtenSourceOf(mount) } : mount,
+    );
 }
 
 export function toWrittenSpec(spec: ServiceSpec): ServiceSpec {

@@ -13,6 +13,7 @@ import { currentKey, recoveryRecords } from "../backups/records.ts";
 import { listMembers } from "../pods/members.ts";
 import { autoscalePolicy } from "../policies/autoscale-policy.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../policies/data-policies.ts";
+import { clusterPolicy } from "../policies/member-policies.ts";
 import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { parseJson } from "../records/json-fields.ts";
 import type { CopyRecord } from "../records/volume-copies.ts";
@@ -26,7 +27,7 @@ import { findStatedDirectory, isRedis, listRedisFileFlags } from "./server-direc
 
 const keptLabels: readonly string[] = [
   stackLabel,
-  ...[autoscalePolicy, mountRolesPolicy, protectDataPolicy, stickyVolumesPolicy].map(
+  ...[autoscalePolicy, clusterPolicy, mountRolesPolicy, protectDataPolicy, stickyVolumesPolicy].map(
     ({ label }) => label,
   ),
 ];

@@ -3,7 +3,8 @@
 import type { ClusterSpec } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
 import { protectDataPolicy } from "./data-policies.ts";
-import { definePolicy, type Labeled, type Policy, readPolicy } from "./policy.ts";
+import { clusterPolicy, keepIdentityPolicy } from "./member-policies.ts";
+import { definePolicy, isPolicySet, type Labeled, type Policy, readPolicy } from "./policy.ts";
 import { healthGracePolicy, keepDigestPolicy, safeUpdatesPolicy } from "./release-policies.ts";
 import { choiceType } from "./types.ts";
 
@@ -51,6 +52,18 @@ export const protectDataRow: DefaultsRow<boolean> = {
     {
       safe: "A backup saves every writable mount",
       docker: "A backup omits anonymous volumes, and absolute paths beside other data",
+    },
+  ],
+};
+
+export const keepIdentityRow: DefaultsRow<boolean> = {
+  policy: keepIdentityPolicy,
+  safe: true,
+  effects: [
+    {
+      safe: "A replica with data keeps its hostname and its overlay addresses",
+      docker:
+        "Every task gets new addresses, and a new hostname unless its replica keeps one already",
     },
   ],
 };
@@ -104,6 +117,7 @@ export const safeUpdatesRow: DefaultsRow<boolean> = {
 
 export const defaultsTable: readonly DefaultsRow[] = [
   protectDataRow,
+  keepIdentityRow,
   keepDigestRow,
   healthGraceRow,
   safeUpdatesRow,
@@ -118,8 +132,10 @@ export function readSetting<T>(
   return usesSafeDefault(policy, spec, cluster) ? safe : readPolicy(policy, spec);
 }
 
+/** A member of an application's cluster has the safe defaults in any swarm, so that one label is enough. */
 function usesSafeDefault(policy: Policy, spec: Labeled, cluster: ClusterSpec | undefined): boolean {
-  return hasSafeDefaults(cluster) && !readLabel(spec.annotations.labels, policy.label);
+  const isSafe = hasSafeDefaults(cluster) || isPolicySet(clusterPolicy, spec);
+  return isSafe && !readLabel(spec.annotations.labels, policy.label);
 }
 
 export function hasSafeDefaults(cluster: ClusterSpec | undefined): boolean {

@@ -55,7 +55,7 @@ export function explainHealthCheck(
 /** The error comes last, because everything after a check's output is removed for those who may not see that. */
 export function describeOvertime({ annotations, status }: Task, nowMs: number): string {
   const leftMs = toMs(status.timestamp) + overtimeMsMax(annotations.labels) - nowMs;
-  const left = formatSpan(Math.max(0, leftMs));
+  const left = Number.isFinite(leftMs) ? formatSpan(Math.max(0, leftMs)) : "";
   return `has never passed its health check, and goes on starting${left && ` for up to ${left}`}: ${status.err}`;
 }
 

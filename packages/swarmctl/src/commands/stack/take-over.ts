@@ -26,6 +26,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 import { inspectCopy } from "../../operations/local-data/volume-index.ts";
 import { describeTask } from "../../operations/task/find-running.ts";
+import { recordHostnames } from "../../stack/adopt/adopted-hostnames.ts";
 import type { Adoption } from "../../stack/adopt/adoption.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { toPlannedSpec } from "../../stack/plan/service-plan.ts";
@@ -114,6 +115,7 @@ export class Takeover {
     }
     for (const source of new Set(containers.flatMap((it) => [...listWrittenData(it).values()])))
       if (toData(source).kind === "volume") await this.#trackVolume(source);
+    await recordHostnames(this.#context, this.#adoption, this.#prepared.plan);
   }
 
   /** The scheduler follows the index, which must therefore lead to this node and to no other. */

@@ -98,6 +98,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   lease: { viewer: shown, deployer: byServiceId },
   run: { viewer: shown, deployer: byServiceId },
   slot: { viewer: shown, deployer: bySlot },
+  identity: { viewer: shown, deployer: bySlot },
   move: { viewer: shown, deployer: bySlot },
   backupStatus: { viewer: hideOutput, deployer: byServiceName },
   backupVerification: { viewer: (it) => hideOutput(withoutDigests(it)), deployer: byServiceName },

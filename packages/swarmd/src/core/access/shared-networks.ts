@@ -1,6 +1,7 @@
 // On a network that stacks share, a deployer's DNS names must not attract requests that are meant for someone else.
 import type { Network, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
+import { toMemberName } from "@swarmkit/spec/clusters";
 import { inForce } from "@swarmkit/spec/in-force";
 import type { Claim } from "@swarmkit/spec/records";
 import { readPlaceholderName, stackOf } from "@swarmkit/spec/stack";
@@ -9,6 +10,9 @@ import { needsAdmin, type Place, problem } from "./field-rules.ts";
 import { findServiceStack, isNameOf, listUserStacks } from "./ownership.ts";
 import type { Problems } from "./scope.ts";
 import { expandHarmless } from "./volume-rules.ts";
+
+/** Bounds the work for a spec with an absurd number of replicas. */
+const membersMax = 1000;
 
 export function checkSharedNames(spec: ServiceSpec, place: Place): Problems {
   const { stack, view } = place;
@@ -56,11 +60,11 @@ function mayReturn(other: string, name: string, network: Network, { stack, view 
   return isRemoved && (stackOf(network) === other || claimOf(stack) === undefined);
 }
 
-function listNames(
-  { annotations, task }: ServiceSpec,
-  aliases: readonly string[],
-): readonly string[] {
-  return [annotations.name, task.container?.hostname ?? "", ...aliases].filter(Boolean);
+function listNames(spec: ServiceSpec, aliases: readonly string[]): readonly string[] {
+  const { annotations, replicated, task } = spec;
+  const count = toMemberName(spec, 1) === "" ? 0 : Math.min(replicated?.replicas ?? 0, membersMax);
+  const members = Array.from({ length: count }, (_, at) => toMemberName(spec, at + 1));
+  return [annotations.name, task.container?.hostname ?? "", ...aliases, ...members].filter(Boolean);
 }
 
 /** A task searches all of its networks, but prefers the services of its own stack. */

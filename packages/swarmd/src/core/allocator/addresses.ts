@@ -14,6 +14,7 @@ import { formatFullNetworks } from "@swarmkit/spec/placement";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace } from "./claims.ts";
+import type { RememberedAddresses } from "./identities.ts";
 import { addressKey, numberKey } from "./keys.ts";
 
 interface AddressRequest {
@@ -23,6 +24,8 @@ interface AddressRequest {
   readonly sharers?: readonly string[];
   /** The number of addresses that must remain free. */
   readonly reserve?: number;
+  /** The addresses of replicas that have no task now. They are given away last. */
+  readonly remembered?: RememberedAddresses | undefined;
 }
 
 /** Picks an address in CIDR notation, such as `10.0.1.2/24`. */
@@ -30,18 +33,20 @@ export function pickAddress(
   held: AllocationPool,
   owner: string,
   network: Network,
-  { requests = [], reserve = 0, sharers = [] }: AddressRequest = {},
+  { remembered, requests = [], reserve = 0, sharers = [] }: AddressRequest = {},
 ): Allocation<string> {
   const { name } = network.spec.annotations;
   const space = addressSpace(network.id);
   const configs = network.ipam?.configs ?? [];
   if (requests.length > 0) return pickRequested(held, owner, network, { requests, sharers });
   const isReserved = reserve > 0 && !hasMoreAddresses(held, network, reserve);
-  for (const { subnet: text, range } of isReserved ? [] : configs) {
-    const subnet = parseSubnet(text);
-    if (subnet === undefined) continue;
-    const address = held.pickNext(space, usableRange(subnet, range));
-    if (address !== undefined) return allocated(toText(address, subnet));
+  for (const skipped of remembered ? [remembered, undefined] : [undefined]) {
+    for (const { subnet: text, range } of isReserved ? [] : configs) {
+      const subnet = parseSubnet(text);
+      if (subnet === undefined) continue;
+      const address = held.pickNext(space, usableRange(subnet, range), skipped);
+      if (address !== undefined) return allocated(toText(address, subnet));
+    }
   }
   const why = `${formatFullNetworks([name])}: stop some of its tasks, or use a network with a larger subnet`;
   return waitFor(why, addressKey(network.id));

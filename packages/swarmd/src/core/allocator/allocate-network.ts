@@ -18,6 +18,7 @@ import { type DefaultPools, exhaustedPoolsReason, findFreeSubnet } from "@swarmk
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace, vxlanSpace } from "./claims.ts";
+import type { RememberedAddresses } from "./identities.ts";
 import { networkKey, numberKey, spaceKey, subnetKey } from "./keys.ts";
 
 /** The range of automatically assigned VXLAN IDs, as in Docker. A network may request a lower ID explicitly. */
@@ -32,6 +33,8 @@ export type SubnetsInUse = ReadonlyMap<string, readonly Subnet[]>;
 export interface NetworkFacts {
   readonly held: AllocationPool;
   readonly subnets: SubnetsInUse;
+  /** The addresses that replicas have had, by network name. */
+  readonly remembered: ReadonlyMap<string, RememberedAddresses>;
   readonly defaults: DefaultPools;
   /** Subnets that the nodes' hosts are attached to or have routes to. */
   readonly hostSubnets: readonly Subnet[];
@@ -64,10 +67,8 @@ function chooseIpv6({ id, spec }: Network): readonly IPAMConfig[] {
   return [findIpv6(spec.ipam?.configs) ?? chosen];
 }
 
-function allocateSubnets(
-  network: Network,
-  { held, subnets, defaults, hostSubnets }: NetworkFacts,
-): Allocation<readonly IPAMConfig[]> {
+function allocateSubnets(network: Network, facts: NetworkFacts): Allocation<readonly IPAMConfig[]> {
+  const { held, subnets } = facts;
   const all = network.spec.ipam?.configs ?? [];
   const wanted = all.filter(({ subnet }) => !isIpv6(subnet));
   const taken = new Map(subnets);
@@ -75,7 +76,7 @@ function allocateSubnets(
   for (const config of wanted.length === 0 ? [anySubnet] : wanted) {
     const chosen =
       config.subnet === ""
-        ? chooseSubnet(taken, sizedFor(network, defaults), hostSubnets)
+        ? chooseSubnet(network, taken, facts)
         : checkSubnet(network, config.subnet, taken);
     if (!chosen.ok) return chosen;
     const subnet = chosen.value;
@@ -139,23 +140,46 @@ function sizedFor({ spec }: Network, defaults: DefaultPools): DefaultPools {
 }
 
 /**
- * Prefers a subnet that is far from every host network, and then one that at least overlaps none. `swarmctl doctor`
- * reports an overlap.
+ * A recreated network gets the subnet of its replicas' addresses back. Others prefer a subnet that is far from every host
+ * network, and then one that at least overlaps none. `swarmctl doctor` reports an overlap.
  */
 function chooseSubnet(
+  network: Network,
   taken: SubnetsInUse,
-  defaults: DefaultPools,
-  hostSubnets: readonly Subnet[],
+  { defaults: pools, hostSubnets, remembered }: NetworkFacts,
 ): Allocation<Subnet> {
+  const defaults = sizedFor(network, pools);
   const used = [...taken.values()].flat();
+  const former = listSubnets(remembered.get(network.spec.annotations.name)).find(
+    (it) =>
+      isInPools(it, defaults) &&
+      ![...used, ...hostSubnets].some((other) => doSubnetsOverlap(other, it)),
+  );
+  if (former !== undefined) return allocated(former);
+  const awaited = [...remembered.values()].flatMap(listSubnets);
   const surroundings = hostSubnets.map(({ first, prefixBits }) =>
     subnetAt(first, Math.min(prefixBits, cloudPrefixBits)),
   );
   const subnet =
+    findFreeSubnet([...used, ...surroundings, ...awaited], defaults) ??
     findFreeSubnet([...used, ...surroundings], defaults) ??
     findFreeSubnet([...used, ...hostSubnets], defaults) ??
     findFreeSubnet(used, defaults);
   return subnet === undefined ? waitFor(exhaustedPoolsReason, subnetKey) : allocated(subnet);
+}
+
+function listSubnets(addresses: RememberedAddresses | undefined): readonly Subnet[] {
+  return [...(addresses ?? [])].map(([number, text]) =>
+    subnetAt(number, Number(text.split("/")[1])),
+  );
+}
+
+/** A user who has changed the pools expects a recreated network to follow them. */
+function isInPools(subnet: Subnet, { pools, prefixBits }: DefaultPools): boolean {
+  return pools.some(
+    (pool) =>
+      doSubnetsOverlap(pool, subnet) && subnet.prefixBits === Math.max(prefixBits, pool.prefixBits),
+  );
 }
 
 /** Allocates one VXLAN ID per subnet: first the requested IDs, then the next free ones. */

@@ -1,12 +1,14 @@
 import type { Network, NetworkAttachment, Node, Task } from "@swarmkit/proto/types";
 import { isLocal, isTerminal } from "@swarmkit/spec";
+import type { ReadView } from "../store/types.ts";
 import { pickAddress, placeAt } from "./addresses.ts";
-import type { Allocation } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
+import { findRememberedAddresses } from "./identities.ts";
 import { nodeKey } from "./keys.ts";
 
 export interface NodeFacts {
   readonly held: AllocationPool;
+  readonly view: ReadView;
   /** The networks that the node's tasks use. */
   readonly networks: readonly Network[];
   /** The ingress network, once allocated. Every node takes part in the routing mesh. */
@@ -23,7 +25,10 @@ interface NodeAllocation {
  * Allocates the node's load balancer address on each network that its tasks use. A node whose engine does not support
  * overlay networks gets no addresses.
  */
-export function allocateNode(node: Node, { held, networks, ingress }: NodeFacts): NodeAllocation {
+export function allocateNode(
+  node: Node,
+  { held, networks, ingress, view }: NodeFacts,
+): NodeAllocation {
   const wanted = new Map<string, Network>();
   if (ingress !== undefined) wanted.set(ingress.id, ingress);
   for (const network of networks) if (!isLocal(network)) wanted.set(network.id, network);
@@ -38,7 +43,8 @@ export function allocateNode(node: Node, { held, networks, ingress }: NodeFacts)
   const attachments = [...kept];
   const waitsFor: string[] = [];
   for (const network of wanted.values()) {
-    const address: Allocation<string> = pickAddress(held, nodeKey(node.id), network);
+    const remembered = findRememberedAddresses(view, network);
+    const address = pickAddress(held, nodeKey(node.id), network, { remembered });
     if (!address.ok) {
       waitsFor.push(...address.waitsFor);
       continue;

@@ -12,6 +12,7 @@ import { pickAddress } from "./addresses.ts";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { portSpace } from "./claims.ts";
+import { findRememberedAddresses } from "./identities.ts";
 import { ingressKey, networkKey, numberKey, serviceKey, spaceKey } from "./keys.ts";
 
 /** The range of dynamically assigned published ports, as in SwarmKit. */
@@ -133,6 +134,7 @@ function allocateVirtualIps(
     const addr = isLocal(network)
       ? allocated("")
       : pickAddress(held, serviceKey(service.id), network, {
+          remembered: findRememberedAddresses(facts.view, network),
           reserve: facts.reserveOf(network.id),
         });
     if (!addr.ok) return addr;

@@ -1,17 +1,25 @@
-import type { Endpoint, NetworkAttachment, Service, Task } from "@swarmkit/proto/types";
+import type { Endpoint, Network, NetworkAttachment, Service, Task } from "@swarmkit/proto/types";
 import { needsIngress, wantedNetworks } from "@swarmkit/spec";
 import { hasSwarmAddresses } from "@swarmkit/spec/addresses";
 import { resolvePorts } from "@swarmkit/spec/merge-specs";
 import { isEqual } from "../lib/equal.ts";
+import { keepsAddressesOn } from "../model/kept-addresses.ts";
+import { withTaskLabels } from "../model/task-markers.ts";
 import { pickAddress, placeAt } from "./addresses.ts";
 import { findAllocated, noIngress, type ServiceFacts } from "./allocate-service.ts";
 import { type Allocation, allocated } from "./allocation.ts";
 import { explainHandover, findSharers } from "./fixed-addresses.ts";
+import {
+  findInheritance,
+  findRememberedAddresses,
+  type Inheritance,
+  toIdentityLabels,
+} from "./identities.ts";
 import { taskKey } from "./keys.ts";
 
-type TaskState = Pick<Task, "networks" | "endpoint">;
+type TaskState = Pick<Task, "annotations" | "networks" | "endpoint">;
 
-/** Allocates the task's network attachments, ingress network first, and copies its service's endpoint. */
+/** Allocates the task's network attachments, ingress network first, and gives it its identity and its service's endpoint. */
 export function allocateTask(
   task: Task,
   service: Service | undefined,
@@ -19,6 +27,7 @@ export function allocateTask(
 ): Allocation<TaskState> {
   const { held, ingress, reserveOf } = facts;
   const owner = taskKey(task.id);
+  const inheritance = findInheritance(facts.view, task, service);
   const networks: NetworkAttachment[] = [];
   if (needsIngress(task.endpoint?.spec)) {
     if (ingress === undefined) return noIngress;
@@ -34,18 +43,39 @@ export function allocateTask(
     const { aliases, driverAttachmentOpts } = requested;
     let { addresses } = requested;
     if (hasSwarmAddresses(network)) {
-      const address = pickAddress(held, owner, network, {
-        requests: addresses,
-        sharers: addresses.length === 0 ? [] : findSharers(task, facts.view, facts.reservations),
-        reserve: reserveOf(network.id),
-      });
+      const address =
+        addresses.length === 0
+          ? pickOwnAddress(owner, network, inheritance, facts)
+          : pickAddress(held, owner, network, {
+              requests: addresses,
+              sharers: findSharers(task, facts.view, facts.reservations),
+            });
       if (!address.ok)
         return { ...address, why: explainHandover(task, requested, facts.view) ?? address.why };
       addresses = placeAt(address.value, network);
     }
     networks.push({ network, addresses, aliases, driverAttachmentOpts });
   }
-  return allocated({ networks, endpoint: endpointOf(task, service?.endpoint) });
+  const isPlain = inheritance.hostname === "" && inheritance.addresses === undefined;
+  const { annotations } = isPlain
+    ? task
+    : withTaskLabels(task, toIdentityLabels({ ...task, networks }, inheritance));
+  return allocated({ annotations, networks, endpoint: endpointOf(task, service?.endpoint) });
+}
+
+/** A replica gets another address only if its network has lost that subnet, or has had to give the address away. */
+function pickOwnAddress(
+  owner: string,
+  network: Network,
+  { addresses, siblings }: Inheritance,
+  { held, reserveOf, view }: ServiceFacts,
+): Allocation<string> {
+  const own = keepsAddressesOn(network) && addresses?.get(network.spec.annotations.name);
+  const sharers = siblings.map(({ id }) => taskKey(id));
+  const kept = own ? pickAddress(held, owner, network, { requests: [own], sharers }) : undefined;
+  if (kept?.ok) return kept;
+  const remembered = findRememberedAddresses(view, network);
+  return pickAddress(held, owner, network, { remembered, reserve: reserveOf(network.id) });
 }
 
 /**

@@ -63,7 +63,11 @@ export class AllocationPool {
    * Picks the next free number, round-robin, or returns undefined if there is none. A released number is reused as late
    * as possible, because old connections and caches may still refer to it.
    */
-  pickNext(space: string, range: Range): number | undefined {
+  pickNext(
+    space: string,
+    range: Range,
+    skipped?: { has(number: number): boolean },
+  ): number | undefined {
     this.#prepare(space);
     const size = range.last - range.first + 1;
     const held = this.#counts.get(space) ?? new Map<number, number>();
@@ -71,7 +75,7 @@ export class AllocationPool {
     const start = latest >= range.first && latest < range.last ? latest + 1 : range.first;
     for (let step = 0; step < size; step += 1) {
       const number = range.first + ((start - range.first + step) % size);
-      if (held.has(number)) continue;
+      if (held.has(number) || skipped?.has(number)) continue;
       if (this.#picked.some((claim) => claim.space === space && claim.number === number)) continue;
       this.#picked = [...this.#picked, { space, number }];
       this.#latest.set(space, number);

@@ -3,7 +3,7 @@
 // the reason (docs/inside/networks.md).
 //
 // Reads those four tables and the cluster's address pools. Writes Network.driverState, Network.ipam, Service.endpoint,
-// Node.attachments, and Task.networks, Task.endpoint and Task.status (NEW and PENDING only).
+// Node.attachments, and Task.networks, Task.endpoint, Task.status and the labels of a task's identity (NEW and PENDING only).
 import type { Network, Service, Task } from "@swarmkit/proto/types";
 import { isIngress, isTerminal, isWanted, type Subnet } from "@swarmkit/spec";
 import { inForce } from "@swarmkit/spec/in-force";
@@ -25,6 +25,7 @@ import { allocateService, isAllocated, type ServiceFacts } from "./allocate-serv
 import { allocateTask } from "./allocate-task.ts";
 import { waitFor } from "./allocation.ts";
 import { findLostTasks, reservationsOfNetwork, revokeFixedAddresses } from "./fixed-addresses.ts";
+import { listRememberedAddresses } from "./identities.ts";
 import {
   addressKey,
   ingressKey,
@@ -214,6 +215,7 @@ export class Allocator implements Component {
       const facts = {
         held: this.#inUse.held,
         subnets: this.#inUse.subnets,
+        remembered: listRememberedAddresses(store),
         defaults: toDefaultPools(addressPoolsOf(findCluster(store))),
         hostSubnets: [
           ...(this.#options.readHostSubnets?.() ?? []),
@@ -330,6 +332,7 @@ export class Allocator implements Component {
       held: this.#inUse.held,
       networks,
       ingress,
+      view: store,
     });
     if (!isEqual(attachments, node.attachments)) {
       store.update((transaction) => {

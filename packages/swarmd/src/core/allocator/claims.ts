@@ -1,7 +1,8 @@
 // Derives each object's claims: the addresses, ports and VXLAN IDs that must not be allocated twice. Claims depend only
 // on the object, so a new leader can rebuild them from the store, whichever leader allocated them.
 import type { Network, NetworkAttachment, Node, Service, Task } from "@swarmkit/proto/types";
-import { isTerminal, parseIpv4, vxlanIdsOption } from "@swarmkit/spec";
+import { isTerminal, isWanted, parseIpv4, vxlanIdsOption } from "@swarmkit/spec";
+import { addressRoleOf, listKeepable } from "../model/kept-addresses.ts";
 
 /** One number in a number space: an address on a network, a published port for a protocol, or a VXLAN ID. */
 export interface Claim {
@@ -47,9 +48,11 @@ export function claimsOfService({ endpoint }: Service): readonly Claim[] {
   ];
 }
 
-/** A task's addresses are released as soon as it stops. */
-export function claimsOfTask({ networks, status }: Task): readonly Claim[] {
-  return isTerminal(status.state) ? [] : networks.flatMap(claimsOfAttachment);
+/** A task's addresses are released as soon as it stops. Kept ones are held until it is replaced, or a full network would give them away. */
+export function claimsOfTask(task: Task): readonly Claim[] {
+  if (!isTerminal(task.status.state)) return task.networks.flatMap(claimsOfAttachment);
+  const isKept = isWanted(task) && addressRoleOf(task) !== undefined;
+  return isKept ? listKeepable(task).flatMap(claimsOfAttachment) : [];
 }
 
 export function claimsOfNode({ attachments }: Node): readonly Claim[] {

@@ -145,7 +145,11 @@ export function toVerifierSpec(
     spec: withVolumes(withLoadingImages(view, version, savedAt, now), rename, files),
   };
   const job = toLoaderSpec(owner, withNameSuffix(service, toSuffix(id)), target);
-  const labels = { [serviceMarkers.runOf]: service.id, [networkModePolicy.label]: "none" };
+  const labels = {
+    [serviceMarkers.runOf]: service.id,
+    [serviceMarkers.standsIn]: String(target.slot),
+    [networkModePolicy.label]: "none",
+  };
   const spec = { ...job, annotations: { ...job.annotations, labels } };
   const isSafe = ({ source, type, volumeOptions }: Mount): boolean =>
     type === "BIND"

@@ -14,6 +14,7 @@ import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";
 import { removedTask } from "./removed-objects.ts";
+import { applyIdentity } from "./task-identity.ts";
 import { isAssigned, isWorthSending } from "./task-updates.ts";
 import { VolumeAssignments } from "./volume-assignments.ts";
 
@@ -122,7 +123,7 @@ export class AssignmentSet {
       if (sent !== undefined && !isWorthSending(sent, task)) continue;
       this.#sent.set(task.id, task);
       const guarded = guardDirectories(view, expandKnownPaths(view, task));
-      updated.push({ task: claimMounts(view, guarded) });
+      updated.push({ task: applyIdentity(view, claimMounts(view, guarded), node) });
       const isFirst = sent === undefined && !isTerminal(task.status.state);
       if (isFirst) needed.push(...this.#dependencies.take(task.id, referencesOf(task), view));
       this.drivers.forget(task.id);

@@ -21,6 +21,7 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { isFixed } from "../model/fixed-addresses.ts";
+import { addressRoleOf } from "../model/kept-addresses.ts";
 import { findHold } from "../records/holds.ts";
 import { listRuns } from "../records/runs.ts";
 import { mayRun } from "../records/task-liveness.ts";
@@ -79,7 +80,7 @@ function isReplaced(view: ReadView, task: Task): boolean {
   const hasLeft = ({ isWritable, location }: Binding): boolean =>
     isWritable && location !== undefined && !isOnNode(location.current, task.nodeId);
   if (bindingsOf(view, task).some(hasLeft)) return true;
-  if (recoverAddresses(view, task) === undefined) return true;
+  if (addressRoleOf(task) === "standby" || recoverAddresses(view, task) === undefined) return true;
   // A replacement that has a node may have started unseen. That is harmless only if the two share nothing.
   const mayOverlap =
     task.status.state === "RUNNING" &&

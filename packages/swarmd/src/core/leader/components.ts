@@ -1,5 +1,6 @@
 import { ClaimKeeper } from "../access/claim-keeper.ts";
 import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
+import { IdentityKeeper } from "../allocator/identity-keeper.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
 import { JoinTokenReaper } from "../ca/join-token-reaper.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
@@ -60,6 +61,8 @@ export function createTaskComponents(
 ): readonly Component[] {
   const allocator = new Allocator(options);
   return [
+    // Records what a replica has before the allocator gives it to the next task.
+    new IdentityKeeper(),
     allocator,
     // Adopts the slot records of an older leader before they are rewritten.
     new CopyTracker(),

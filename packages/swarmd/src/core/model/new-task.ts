@@ -1,5 +1,6 @@
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
+import { toMemberName } from "@swarmkit/spec/clusters";
 import { healthGraceRow, readOvertimeMs, readSetting } from "@swarmkit/spec/defaults";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -25,9 +26,11 @@ export function newTask(options: NewTaskOptions): Task {
   // Only the node knows whether the image has a health check.
   const graceMs = readSetting(healthGraceRow, service.spec, cluster?.spec);
   const overtimeMs = readOvertimeMs(service.spec, cluster?.spec);
+  const member = toMemberName(service.spec, slot);
   const labels = {
-    [taskMarkers.startPeriod]: String(graceMs),
+    ...(graceMs > 0 && { [taskMarkers.startPeriod]: String(graceMs) }),
     ...(overtimeMs > 0 && { [taskMarkers.overtime]: String(overtimeMs) }),
+    ...(member !== "" && { [taskMarkers.member]: member }),
   };
   return {
     id,
@@ -36,7 +39,7 @@ export function newTask(options: NewTaskOptions): Task {
     serviceId: service.id,
     slot,
     nodeId,
-    annotations: graceMs > 0 ? { ...emptyAnnotations, labels } : emptyAnnotations,
+    annotations: graceMs > 0 || member !== "" ? { ...emptyAnnotations, labels } : emptyAnnotations,
     serviceAnnotations: service.spec.annotations,
     status: {
       timestamp: toTimestamp(now),

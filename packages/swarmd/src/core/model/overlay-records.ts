@@ -22,12 +22,13 @@ import {
   wantedNetworks,
 } from "@swarmkit/spec";
 import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
+import { clusterOf } from "@swarmkit/spec/clusters";
 import { type Admission, judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnhealthy, isUnrouted } from "@swarmkit/spec/health";
 import { dataPathAddressOf, isSticky, privateAddressOf, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
-import { isFixed, isStandby } from "./fixed-addresses.ts";
+import { isWithheld } from "./kept-addresses.ts";
 import { dnsNamesOf } from "./task-dns-names.ts";
 import type { TemplateNode } from "./task-scope.ts";
 
@@ -93,7 +94,7 @@ export function placesOfTask(
   const [taskName = "", ...aliases] = dnsNamesOf(task, node.description);
   const state = stateOf(task, node);
   const targetPorts = findTargetPorts();
-  const routed = isStandby(task) ? task.networks.filter((it) => !isFixed(task, it)) : task.networks;
+  const routed = task.networks.filter((it) => !isWithheld(task, it));
   return routed.flatMap((attachment) =>
     toPlace(attachment, { owner: taskId, nodeId, nodeAddress: node.address }).map((place) => ({
       ...place,
@@ -191,6 +192,7 @@ export function toCarriedService({ endpoint, id, spec }: Service): CarriedServic
     ports: ports.filter(isOfMesh),
     hostPorts: ports.filter((port) => !isOfMesh(port)),
     sticky: isSticky(spec),
+    isMember: clusterOf(spec) !== undefined,
     stack: spec.annotations.labels[stackLabel] ?? "",
   };
 }

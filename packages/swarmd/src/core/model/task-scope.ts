@@ -1,9 +1,23 @@
-import type { NodeDescription, Task } from "@swarmkit/proto/types";
+import type { NodeDescription, Service, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import type { TemplateFields, TemplateScope } from "@swarmkit/spec/template";
 
 /** The node fields that are available to templates. */
 export type TemplateNode = Pick<NodeDescription, "hostname" | "platform">;
+
+type Owner = Pick<Task, "serviceAnnotations" | "serviceId" | "slot">;
+
+/** Returns the label that makes a task's templates describe a replica of another service. */
+export function formatOwner({ id, spec }: Service, slot: number): string {
+  const owner: Owner = { serviceAnnotations: spec.annotations, serviceId: id, slot };
+  return JSON.stringify(owner);
+}
+
+function readOwner(task: Task): Owner {
+  const text = readLabel(task.annotations.labels, taskMarkers.owner);
+  return text === undefined ? task : (JSON.parse(text) as Owner);
+}
 
 /** Returns SwarmKit's template fields for a task. `write` converts each value to the template's own encoding. */
 export function taskScope(
@@ -11,7 +25,8 @@ export function taskScope(
   node: TemplateNode,
   write: (text: string) => string = (text) => text,
 ): TemplateScope {
-  const { serviceAnnotations, slot, nodeId } = task;
+  const { nodeId } = task;
+  const { serviceAnnotations, serviceId, slot } = readOwner(task);
   const labels = Object.entries(serviceAnnotations.labels).map(([key, value]) => [
     write(key),
     write(value),
@@ -23,7 +38,7 @@ export function taskScope(
     fields: {
       Service: {
         fields: {
-          ...texts({ ID: task.serviceId, Name: serviceAnnotations.name }),
+          ...texts({ ID: serviceId, Name: serviceAnnotations.name }),
           Labels: { entries: Object.fromEntries(labels) },
         },
       },

@@ -159,19 +159,32 @@ export class Names {
       const { network, services } = match;
       const addresses = services.flatMap((service) => {
         const attachment = service.places.find(({ networkId }) => networkId === network.id);
+        const members = service.isMember ? this.#members(network, service) : [];
+        // Members become healthy only after they have found each other, by these names.
+        if (members.length === 1 || (members.length > 1 && isOfTasks)) return members;
         if (attachment?.virtualAddress && !isOfTasks) return [bare(attachment.virtualAddress)];
         return this.#healthyTasks(network, service).map(({ address }) => bare(address));
       });
       return { network, addresses };
     }
-    for (const network of scope.networks) {
-      const tasks = this.#findTasks(network.id, name);
-      const best = preferredStates.find((wanted) => tasks.some(({ state }) => state === wanted));
-      if (best === undefined) continue;
-      const chosen = tasks.filter(({ state }) => state === best);
-      return { network, addresses: chosen.map(({ address }) => bare(address)) };
-    }
-    return undefined;
+    const named = scope.networks.map((network) => ({
+      network,
+      tasks: this.#findTasks(network.id, name),
+    }));
+    // Two stacks on a shared network can have members of the same name.
+    const isOwn = ({ serviceId }: CarriedEndpoint): boolean =>
+      scope.stack !== "" && this.#map.services.get(serviceId)?.stack === scope.stack;
+    const own = named.map(({ network, tasks }) => ({ network, tasks: tasks.filter(isOwn) }));
+    const first = [...own, ...named].find(({ tasks }) => tasks.length > 0);
+    return first && { network: first.network, addresses: chooseAddresses(first.tasks) };
+  }
+
+  /** Returns one address for each replica, healthy or not. */
+  #members(network: CarriedNetwork, service: CarriedService): readonly string[] {
+    const tasks = this.#map.tasksOfService(network.id, service.id);
+    return [...Map.groupBy(tasks, ({ taskName }) => taskName).values()].flatMap((it) =>
+      chooseAddresses(it).slice(0, 1),
+    );
   }
 
   /**
@@ -200,6 +213,11 @@ export class Names {
       .tasksNamed(networkId, name.slice(0, end))
       .filter(({ taskId }) => taskId === name.slice(end + 1));
   }
+}
+
+function chooseAddresses(tasks: readonly CarriedEndpoint[]): readonly string[] {
+  const best = preferredStates.find((wanted) => tasks.some(({ state }) => state === wanted));
+  return tasks.filter(({ state }) => state === best).map(({ address }) => bare(address));
 }
 
 /** Docker's search order: internal networks last, then by name. */

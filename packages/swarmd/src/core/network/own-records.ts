@@ -42,6 +42,7 @@ function toService({ endpoint, networks, serviceAnnotations, serviceId }: Task):
     id: serviceId,
     name: serviceAnnotations.name,
     sticky: false,
+    isMember: false,
     stack: serviceAnnotations.labels[stackLabel] ?? "",
     places: networks.flatMap(({ aliases, network }) =>
       network === undefined

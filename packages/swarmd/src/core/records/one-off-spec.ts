@@ -10,7 +10,7 @@ import { type Labels, labelPrefix, serviceMarkers } from "@swarmkit/spec/labels"
 import { featureConstraint } from "@swarmkit/spec/policies";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { emptyAnnotations, emptyContainer } from "../model/empty.ts";
-import { constrain, expandField } from "./run-spec.ts";
+import { constrain } from "./run-spec.ts";
 
 /** Returns a service that has only the debug image, from which the job is derived as from any other. */
 export function toDebugTemplate({ image, registryAuth }: DebugTaskRequest): ServiceSpec {
@@ -28,29 +28,32 @@ export function toOneOffSpec(
   markers: Labels,
 ): ServiceSpec {
   // A user may be running the command to repair a dependency.
-  const { [dependenciesLabel]: _, ...inherited } = job.annotations.labels;
+  const {
+    [dependenciesLabel]: _,
+    [serviceMarkers.standsIn]: slot,
+    ...inherited
+  } = job.annotations.labels;
+  // A debug container shares the hostname of the task whose namespaces it joins.
+  const standIn = slot &&
+    !(serviceMarkers.debugs in markers) && { [serviceMarkers.standsIn]: slot };
   // A leader of an earlier release knows only the second marker, and removes the job when its task has finished.
-  const labels = { ...inherited, [serviceMarkers.oneOff]: "", [serviceMarkers.runOnce]: "" };
+  const labels = {
+    ...inherited,
+    ...standIn,
+    [serviceMarkers.oneOff]: "",
+    [serviceMarkers.runOnce]: "",
+  };
   const { container } = job.task;
   const task = {
     ...constrain(job.task, featureConstraint("one-offs")),
     container: container && {
-      ...withProcess(withOwnerEnvironment(container, owner), wanted),
+      ...withProcess(container, wanted),
       labels: toContainerLabels(container, owner),
     },
     // As with an exec, the output is for the client. It can be a database dump, and viewers can read logs.
     logDriver: { name: "none", options: {} },
   };
   return { ...job, annotations: { ...job.annotations, labels: { ...labels, ...markers } }, task };
-}
-
-/** A variable can name a directory in the first replica's volume, which the job mounts. */
-function withOwnerEnvironment(container: ContainerSpec, { spec }: Service): ContainerSpec {
-  const named = container.env.map((text) =>
-    expandField(text, "Service.Name", spec.annotations.name),
-  );
-  const env = spec.replicated ? named.map((text) => expandField(text, "Task.Slot", "1")) : named;
-  return { ...container, env };
 }
 
 function withProcess(container: ContainerSpec, wanted: OneOffProcess): ContainerSpec {

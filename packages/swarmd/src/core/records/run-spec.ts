@@ -73,7 +73,7 @@ export function toHookSpec(
   const [{ spec: task }] = listMembers(owner.spec.task);
   const words = parseShellWords(readPolicy(preDeployPolicy, owner.spec), { hasComments: false });
   const container = task.container && {
-    ...expandInMounts(task.container, "Task.Slot", "1"),
+    ...asReplica(task.container, owner, 1),
     args: words.ok ? words.value : [],
     healthcheck: noHealthCheck,
   };
@@ -84,7 +84,10 @@ export function toHookSpec(
       owner,
       name,
       dataNodeId === undefined ? hook : constrain(hook, `node.id==${dataNodeId}`),
-      rules === undefined ? {} : { [affinityPolicy.label]: rules },
+      {
+        ...(rules !== undefined && { [affinityPolicy.label]: rules }),
+        [serviceMarkers.standsIn]: owner.spec.global ? "0" : "1",
+      },
     ),
     replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
   };
@@ -108,14 +111,16 @@ export function toLoaderSpec(
   // The program may not start on a new volume that its init containers have not prepared.
   const task = joinMembers([members[0], ...listSteps(members, members[0].name, "PRE_START")]);
   const container = task.container && {
-    ...expandInMounts(task.container, "Task.Slot", String(slot)),
+    ...asReplica(task.container, owner, slot),
     // A preset waits for the server itself, and a health check may need the data that it has yet to load.
     ...(dump && isPresetRestore(dump.words) && { healthcheck: noHealthCheck }),
   };
   // The slot's task may still hold the reservations.
   const resources = task.resources && { ...task.resources, reservations: undefined };
   const loader = { ...task, container, resources, restart: noRestart };
-  const spec = toJobSpec(owner, name, constrain(loader, `node.id==${nodeId}`), {});
+  const spec = toJobSpec(owner, name, constrain(loader, `node.id==${nodeId}`), {
+    [serviceMarkers.standsIn]: String(slot),
+  });
   const { [dependenciesLabel]: _, ...labels } = spec.annotations.labels;
   return {
     ...spec,
@@ -165,6 +170,19 @@ function toRetries(policy: RestartPolicy | undefined): RestartPolicy {
   return policy;
 }
 
+/** A node of this release expands all of a stand-in's templates for its replica. An earlier one needs these in the spec. */
+function asReplica(container: ContainerSpec, { spec }: Service, slot: number): ContainerSpec {
+  const expand = (text: string): string => {
+    const named = expandField(text, "Service.Name", spec.annotations.name);
+    return spec.global ? named : expandField(named, "Task.Slot", String(slot));
+  };
+  return {
+    ...expandInMounts(container, "Task.Slot", String(slot)),
+    hostname: expand(container.hostname),
+    env: container.env.map(expand),
+  };
+}
+
 /** A templated volume name must mean the owner's volume, not a new one for each run. */
 export function expandInMounts(
   container: ContainerSpec,
@@ -181,7 +199,7 @@ export function expandInMounts(
   return { ...container, mounts };
 }
 
-export function expandField(template: string, field: string, value: string): string {
+function expandField(template: string, field: string, value: string): string {
   return template.replace(/\{\{\s*\.([\w.]+)\s*\}\}/g, (action, name) =>
     name === field ? value : action,
   );

@@ -3,6 +3,7 @@
 import type { Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { backupPolicy, type FormerNode } from "@swarmkit/spec/backups";
+import { clusterPolicy } from "@swarmkit/spec/clusters";
 import {
   keyOfSlot,
   listCopies,
@@ -60,6 +61,7 @@ export function changesReplaceAfter(event: StoreEvent): boolean {
 
 const waitPolicies: readonly Policy[] = [
   backupPolicy,
+  clusterPolicy,
   defaultsPolicy,
   mountRolesPolicy,
   protectDataPolicy,

@@ -63,6 +63,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   volumeCopy: { ...kept, kit: forgetCopies },
   copyLease: onLostHosts,
   slot: { snapshot: "keep", kit: forgetSlots, quorum: "keep" },
+  identity: kept,
   pathSurvey: onLostHosts,
   slotLease: always(distrustLeases),
   // New hosts must not create these directories empty. `succeedNodes` passes both kinds on.

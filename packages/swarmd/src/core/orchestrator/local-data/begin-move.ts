@@ -4,6 +4,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { describeDoubt, findDataNode, locateVolumes } from "@swarmkit/spec/data-model";
 import { takesTasks } from "@swarmkit/spec/fitness";
+import { overtimeMsMax } from "@swarmkit/spec/health";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import type { MoveRecord } from "@swarmkit/spec/local-data";
 import { slotOfService } from "@swarmkit/spec/local-data";
@@ -73,7 +74,7 @@ export function createIncoming(world: MoveWorld, move: MoveRecord, member: Membe
   const task = restarts.newReadyTask(transaction, instance, service, now);
   const labels = {
     // The move turns back if the task does not start, which ends the outage sooner than overtime would.
-    ...(taskMarkers.overtime in task.annotations.labels && { [taskMarkers.overtime]: "0" }),
+    ...(overtimeMsMax(task.annotations.labels) > 0 && { [taskMarkers.overtime]: "0" }),
     ...(move.targetId !== "" && { [taskMarkers.moveTarget]: move.targetId }),
     ...(copiesVolumes(move) && { [taskMarkers.awaitsVolumes]: "true" }),
   };

@@ -1,5 +1,6 @@
 import type { Service, Task, UpdateConfigFailureAction } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
+import { keepsIdentity } from "@swarmkit/spec/clusters";
 import { hasSoleWriter } from "@swarmkit/spec/data-model";
 import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { hasStarted } from "@swarmkit/spec/local-data";
@@ -65,10 +66,11 @@ export function planUpdate(view: ReadView, service: Service): UpdatePlan {
   };
 }
 
-/** The old and the new task must not use the same sticky volumes, fixed address or lease at once. */
+/** The old and the new task must not use the same sticky volumes, address or lease at once. */
 export function stopsFirst(view: ReadView, service: Service, { order }: UpdatePlan): boolean {
   if (order === "STOP_FIRST" || hasSoleWriter(view, service) || hasFixedAddress(service))
     return true;
+  if (keepsIdentity(view, service.spec)) return true;
   return isPolicySet(stopAfterPolicy, service.spec) || hasLeases(view, service.id);
 }
 

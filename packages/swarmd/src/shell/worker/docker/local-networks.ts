@@ -11,7 +11,7 @@ import { isLanNetwork } from "@swarmkit/spec/addresses";
 import { composeLabels } from "@swarmkit/spec/local-data-operations";
 import { usesNetworkPlugin } from "@swarmkit/spec/placement";
 import type { ContainerInfo, ContainerInspectInfo, NetworkInspectInfo } from "dockerode";
-import { isFixed, isStandby } from "../../../core/model/fixed-addresses.ts";
+import { isWithheld } from "../../../core/model/kept-addresses.ts";
 import { isPluginNamed } from "../../../core/model/plugin-name.ts";
 import { inTurn } from "../../base/host-turn.ts";
 import { orAborted } from "../../base/or-aborted.ts";
@@ -89,8 +89,7 @@ export class LocalNetworks {
   async awaitOverlays(task: Task, stage: NetworkStage, signal: AbortSignal): Promise<void> {
     for (const { attachment, isOverlay } of attachedNetworks(task)) {
       if (!isOverlay) continue;
-      const isShared = isStandby(task) && isFixed(task, attachment);
-      const address = isShared ? undefined : (attachment.addresses[0] ?? "");
+      const address = isWithheld(task, attachment) ? undefined : (attachment.addresses[0] ?? "");
       await this.#overlays?.ready(attachment.network?.id ?? "", address, stage, signal);
     }
   }

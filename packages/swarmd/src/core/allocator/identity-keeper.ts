@@ -1,0 +1,184 @@
+// Remembers each replica's hostname and overlay addresses, and decides which of its tasks may use the addresses.
+// Reads tasks, services, nodes and the cluster. Writes identity records, and the tasks' labels for kept addresses and
+// member names.
+
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isOnNode, isTerminal, isWanted } from "@swarmkit/spec";
+import { hasOwnData, identityRecords, keepsIdentity, toMemberName } from "@swarmkit/spec/clusters";
+import { isNodeLost } from "@swarmkit/spec/fitness";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { hasStarted, isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
+import { findResources } from "@swarmkit/spec/swarm-state";
+import { toMs } from "@swarmkit/spec/text";
+import { addressRoleOf, listKeepable, sharesAddress } from "../model/kept-addresses.ts";
+import { shortIdLength } from "../model/task-dns-names.ts";
+import { withTaskLabels } from "../model/task-markers.ts";
+import { compareByCreation } from "../model/task-time.ts";
+import { putRecord } from "../records/records.ts";
+import { changesReplaceAfter } from "../records/slot-data.ts";
+import { type Component, listInherited, type Term } from "../store/component.ts";
+import type { Batch, Commit, ReadView } from "../store/types.ts";
+import {
+  formatAddresses,
+  keyOfReplica,
+  listReplicaTasks,
+  type Replica,
+  readAddresses,
+  readIdentity,
+  toSpecOf,
+} from "./identities.ts";
+
+/** A removed service's data stays on its nodes, and so do its identities, up to this number. */
+const unusedRecordsMax = 10_000;
+/** Includes the networks that a replica has left, to which a rollback can return it. */
+const networksMax = 32;
+
+export class IdentityKeeper implements Component {
+  readonly name = "identity-keeper";
+  /** The replicas that have a task on standby, by the key of their record. */
+  readonly #contested = new Map<string, Replica>();
+
+  start(store: Batch, _now: number, term?: Term): void {
+    for (const task of listInherited(store, term)) this.#review(task, store);
+  }
+
+  handle({ events }: Commit, store: Batch): void {
+    for (const event of events) {
+      if (event.table === "task") {
+        if (this.#concerns(event.object)) this.#review(event.object, store);
+      } else if (event.table === "node") {
+        for (const replica of [...this.#contested.values()]) this.#arbitrate(replica, store);
+      } else if (event.table === "service" && event.kind === "update") {
+        if (event.old.spec === event.object.spec) continue;
+        for (const task of store.find("task", { by: "service", serviceId: event.object.id }))
+          this.#review(task, store);
+      } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store, 0);
+    }
+    if (events.some(({ kind, table }) => table === "service" && kind === "remove"))
+      removeUnused(store);
+  }
+
+  tick(): void {}
+
+  nextDeadline(): undefined {
+    return undefined;
+  }
+
+  /** Most events are about tasks without data, which must cost next to nothing. */
+  #concerns(task: Task): boolean {
+    return (
+      addressRoleOf(task) !== undefined ||
+      Boolean(task.spec.container?.mounts.length) ||
+      (this.#contested.size > 0 && this.#contested.has(keyOfReplica(task)))
+    );
+  }
+
+  #review(task: Task, store: Batch): void {
+    if (task.slot === 0 || task.jobIteration !== undefined) return;
+    const service = store.get("service", task.serviceId);
+    if (service !== undefined) {
+      nameMember(store, task.id, service);
+      if (keepsIdentity(store, toSpecOf(task, service))) recordIdentity(store, task, service);
+    }
+    if (addressRoleOf(task) !== undefined || this.#contested.has(keyOfReplica(task)))
+      this.#arbitrate(task, store);
+  }
+
+  /** Of the tasks that share an address, the one with the best rank is active. The dispatcher starts no other. */
+  #arbitrate({ serviceAnnotations, serviceId, slot }: Replica, store: Batch): void {
+    const replica = { serviceAnnotations, serviceId, slot };
+    const ranked = listReplicaTasks(store, replica)
+      .filter(({ networks, status }) => !isTerminal(status.state) && networks.length > 0)
+      .map((task) => ({ task, rank: rankOf(store, task) }))
+      .sort((left, right) => left.rank - right.rank || compareByCreation(right.task, left.task));
+    const active: Task[] = [];
+    for (const { rank, task } of ranked) {
+      const wasStandby = addressRoleOf(task) === "standby";
+      const isStandby =
+        (wasStandby && rank === ranks.unneeded) || active.some((it) => sharesAddress(it, task));
+      if (!isStandby) active.push(task);
+      if (isStandby === wasStandby) continue;
+      const labels = { [taskMarkers.keptAddresses]: isStandby ? "standby" : "active" };
+      store.update((tx) => tx.update("task", withTaskLabels(task, labels)));
+    }
+    if (active.length < ranked.length) this.#contested.set(keyOfReplica(replica), replica);
+    else this.#contested.delete(keyOfReplica(replica));
+  }
+}
+
+const ranks = { running: 0, starting: 1, lost: 2, waiting: 3, unneeded: 4 } as const;
+
+/** A task on a lost node keeps its addresses until another one is about to start, because that node may return first. */
+function rankOf(view: ReadView, task: Task): number {
+  const isDue = isOnNode(task) && task.desiredState !== "READY";
+  if (isDue && addressRoleOf(task) !== "standby") {
+    const isLost = isNodeLost(view.get("node", task.nodeId)) || moveMarkerOf(task) === "abandoned";
+    return isLost && !isWanted(task) ? ranks.lost : ranks.running;
+  }
+  if (!isWanted(task) || isHeld(task)) return ranks.unneeded;
+  return isDue ? ranks.starting : ranks.waiting;
+}
+
+/** The label can be added to running replicas, whose peers must find them from then on. */
+function nameMember(store: Batch, taskId: string, { spec }: Service): void {
+  const task = store.get("task", taskId);
+  if (task === undefined || isTerminal(task.status.state)) return;
+  const { [taskMarkers.member]: old = "", ...others } = task.annotations.labels;
+  const name = toMemberName(spec, task.slot);
+  if (name === old) return;
+  const labels = name === "" ? others : { ...others, [taskMarkers.member]: name };
+  store.update((tx) =>
+    tx.update("task", { ...task, annotations: { ...task.annotations, labels } }),
+  );
+}
+
+/**
+ * The record follows the newest task that the allocator has given the identity. A task that has started without one, as
+ * before a switch to safe defaults, passes on what it has.
+ */
+function recordIdentity(store: Batch, replica: Replica, service: Service): void {
+  const old = readIdentity(store, replica);
+  const isKnown = old.serviceIds.includes(service.id);
+  const tasks = store
+    .find("task", { by: "slot", serviceId: service.id, slot: replica.slot })
+    .toSorted(compareByCreation);
+  const created = tasks.filter(({ status }) => status.container?.containerId);
+  const passesOn = (task: Task): boolean =>
+    created.includes(task) &&
+    (isKnown ? task.status.state === "RUNNING" && isWanted(task) : hasStarted(task));
+  const source =
+    tasks.findLast((it) => addressRoleOf(it) !== undefined || passesOn(it)) ??
+    // A replica that has been stopped, as on a drained node, has only such tasks.
+    (isKnown ? undefined : created.findLast(({ status }) => status.state === "SHUTDOWN"));
+  if (source === undefined) return;
+  const current = listKeepable(source).map(
+    ({ addresses: [address = ""], network }) =>
+      [network?.spec.annotations.name ?? "", address] as const,
+  );
+  const others = [...readAddresses(old)].filter(([name]) => !current.some(([it]) => it === name));
+  const record = {
+    ...old,
+    hostname: hostnameOf(source, service) || old.hostname,
+    addresses: formatAddresses([...current, ...others.slice(0, networksMax)]),
+    serviceIds: isKnown ? old.serviceIds : [...old.serviceIds.slice(-1), service.id],
+  };
+  store.update((tx) => putRecord(tx, identityRecords, keyOfReplica(replica), record));
+}
+
+/** A container's ID is a poor name, which only data can have come to depend on. */
+function hostnameOf(task: Task, service: Service): string {
+  const given = readLabel(task.annotations.labels, taskMarkers.hostname);
+  if (given !== undefined) return given;
+  if (task.spec.container?.hostname !== "" || !hasOwnData(toSpecOf(task, service))) return "";
+  return task.status.container?.containerId.slice(0, shortIdLength) ?? "";
+}
+
+function removeUnused(store: Batch): void {
+  const all = findResources(store, identityRecords);
+  if (all.length <= unusedRecordsMax) return;
+  const unused = all
+    .filter((it) => !identityRecords.read(it).serviceIds.some((id) => store.get("service", id)))
+    .sort((left, right) => toMs(right.meta.updatedAt) - toMs(left.meta.updatedAt));
+  for (const { id } of unused.slice(unusedRecordsMax))
+    store.update((tx) => tx.remove("resource", id));
+}
