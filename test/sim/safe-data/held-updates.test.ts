@@ -69,3 +69,14 @@ test.each([
     expect(world.log.at(-1)).toMatch(/exit 0$/);
   },
 );
+
+test("a renamed service waits for the tasks that a held update has left on its volume", async () => {
+  const held = "flags yes db hook=ok /c=./data";
+  const { world } = await start(
+    `file accept db /c=own mode=global; ${held}; file accept db rename=store; wait 8`,
+  );
+  const names = world.hosts
+    .flatMap((it) => it.listRunning())
+    .map((it) => it.serviceAnnotations.name);
+  expect(names).toEqual(["shop_store", "shop_store", "shop_store"]);
+});

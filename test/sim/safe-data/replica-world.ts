@@ -37,6 +37,7 @@ import type { VolumeHost } from "../volumes/volume-host.ts";
 import { VolumeWorld } from "../volumes/volume-world.ts";
 import { checkoutHost, imageVolume, isNamedByUser, rolesLabel, stack } from "./changes.ts";
 import { HostDisks } from "./host-disks.ts";
+import { IdentityOracle } from "./identity-oracle.ts";
 import { ReplicaOracle, slotsMax } from "./replica-oracle.ts";
 import type { Container, Mounted, Sight } from "./sights.ts";
 
@@ -91,6 +92,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       return source !== undefined;
     },
   });
+  readonly #identities = new IdentityOracle(this);
   /** By task ID. */
   readonly #containers = new Map<string, Container>();
   /** By service name, the hosts in the order of the slots that their global tasks stand in for. */
@@ -203,6 +205,7 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
       this.listMounts(service).some((it) => it.path === path && it.source === source),
     );
     this.replicas.judge();
+    this.#identities.observe();
     const tasks = this.view
       .find("task", { by: "all" })
       .filter((it) => it.desiredState !== "REMOVE");
@@ -401,6 +404,8 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     );
     if (owner && task.spec.container?.args[0] === "ok")
       this.replicas.checkHook(owner.spec.annotations.name, host, mounts);
+    this.#noteExits();
+    this.#identities.start(task, host, mounts);
     // The job that loads a backup is no replica.
     if ((task.slot === 0 && !isGlobal) || mounts.some(({ location }) => isStaging(location)))
       return;
@@ -409,7 +414,6 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
     const [service, replica] = [serviceAnnotations.name, this.#replicaOf(task)];
     const container = { service, serviceId, replica, host, isPinned, isGlobal, mounts };
     if (!isGlobal) this.#noteSlot(service, task.slot, host);
-    this.#noteExits();
     this.#containers.set(task.id, container);
     this.startCount += 1;
     this.replicas.start(container);

@@ -55,12 +55,12 @@ export function hasOwnData(spec: ServiceSpec): boolean {
 
 /**
  * Returns the hostname for the slot's tasks, or an empty string if their spec or their engine chooses it. A program may have
- * filed its data under a recorded hostname, so that one also stays after an adoption or a switch to Docker's defaults.
+ * filed its data under a recorded hostname, and only a node knows an image's VOLUME, so that name stays until the service declines it.
  */
 export function findHostname(state: SwarmState, spec: ServiceSpec, slot: number): string {
   if (spec.replicated === undefined || spec.task.container?.hostname !== "") return "";
   const isKept = keepsIdentity(state, spec);
-  if (!isKept && (statesIdentity(spec) || !hasOwnData(spec) || mountsEngineSocket(spec))) return "";
+  if (!isKept && (statesIdentity(spec) || mountsEngineSocket(spec))) return "";
   const { hostname } = findIdentity(state, spec, slot);
   if (hostname !== "" || !isKept) return hostname;
   return toMemberName(spec, slot) || toDnsLabel(spec.annotations.name, slot);

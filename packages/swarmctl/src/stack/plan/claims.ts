@@ -1,7 +1,13 @@
 // What only one service can have at a time: names, published ports, routes, fixed addresses and writable storage.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, publishedPortKey, wantedNetworks } from "@swarmkit/spec";
+import {
+  isJob,
+  isUpdatePaused,
+  isUpdateUnderWay,
+  publishedPortKey,
+  wantedNetworks,
+} from "@swarmkit/spec";
 import { sharesStorage } from "@swarmkit/spec/deployments";
 import { routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
 import { isPolicySet, stopAfterPolicy, withPolicy } from "@swarmkit/spec/policies";
@@ -87,7 +93,7 @@ export function competes(
     (reserves(old.spec) && reserves(spec)) ||
     (isOnHost(old.spec) && listens(spec)) ||
     (isOnHost(spec) && listens(old.spec)) ||
-    sharesStorage(old.spec.task, spec.task)
+    usesStorage(old, spec)
   );
 }
 
@@ -98,10 +104,17 @@ export function isSuccessor(
   before: ServiceSpec | undefined,
 ): boolean {
   const shares = (one: ServiceSpec | undefined): boolean =>
-    one !== undefined && sharesStorage(old.spec.task, one.task);
+    one !== undefined && usesStorage(old, one);
   return (
     takesClaim(old, spec) || takesLease(old, spec, before) || (shares(spec) && !shares(before))
   );
+}
+
+/** Until an update is complete, some tasks have the previous version's mounts. */
+function usesStorage(old: Service, { task }: ServiceSpec): boolean {
+  const isUnfinished = isUpdateUnderWay(old) || isUpdatePaused(old);
+  const versions = [old.spec, ...(isUnfinished && old.previousSpec ? [old.previousSpec] : [])];
+  return versions.some((it) => sharesStorage(it.task, task));
 }
 
 /** A new fenced service may be the old one under another name, and waits for its leases only once it is removed. */

@@ -1,5 +1,6 @@
 import type { DeepPartial, Task, TaskState } from "@swarmkit/proto/types";
 import { hostFailurePrefix } from "@swarmkit/spec/fitness";
+import { unhealthyMsMax } from "@swarmkit/spec/health";
 import { describe, expect, test } from "vitest";
 import { aTask, testEpoch } from "../../testing/builders.ts";
 import { wasRefusedByHost } from "../model/start-failure.ts";
@@ -365,6 +366,16 @@ describe("a task in overtime", () => {
     expect(play.finish("start", { type: "cancelled" })).toBe("shutdown");
     expect(play.finish("shutdown")).toBe("FAILED");
     expect(play.machine.task.status).toMatchObject(failed);
+  });
+
+  test("is never stopped if it is a cluster's member, which may be waiting for its peers", () => {
+    const annotations = { labels: { "swarmkit.ts.cluster-member": "mq-1" } };
+    const play = new Play({ annotations, status: { state: "STARTING" } });
+    play.resume();
+    expect(play.finish("start", { ...refused(err), isUnhealthy: true })).toBe("STARTING start");
+    expect(play.pass(7 * 86_400_000)).toBe("");
+    expect(play.finish("start")).toBe("RUNNING wait");
+    expect(unhealthyMsMax(play.machine.task)).toBe(Number.POSITIVE_INFINITY);
   });
 
   test("keeps the check's output when a rollback stops it", () => {

@@ -15,10 +15,11 @@ import {
 import { chooseIpv6Subnet, findIpv6, hasSwarmAddresses, isIpv6 } from "@swarmkit/spec/addresses";
 import { isGateway } from "@swarmkit/spec/gateway";
 import { type DefaultPools, exhaustedPoolsReason, findFreeSubnet } from "@swarmkit/spec/overlay";
+import type { ReadView } from "../store/types.ts";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace, vxlanSpace } from "./claims.ts";
-import type { RememberedAddresses } from "./identities.ts";
+import { listRememberedAddresses, type RememberedAddresses } from "./identities.ts";
 import { networkKey, numberKey, spaceKey, subnetKey } from "./keys.ts";
 
 /** The range of automatically assigned VXLAN IDs, as in Docker. A network may request a lower ID explicitly. */
@@ -33,8 +34,7 @@ export type SubnetsInUse = ReadonlyMap<string, readonly Subnet[]>;
 export interface NetworkFacts {
   readonly held: AllocationPool;
   readonly subnets: SubnetsInUse;
-  /** The addresses that replicas have had, by network name. */
-  readonly remembered: ReadonlyMap<string, RememberedAddresses>;
+  readonly view: ReadView;
   readonly defaults: DefaultPools;
   /** Subnets that the nodes' hosts are attached to or have routes to. */
   readonly hostSubnets: readonly Subnet[];
@@ -146,15 +146,16 @@ function sizedFor({ spec }: Network, defaults: DefaultPools): DefaultPools {
 function chooseSubnet(
   network: Network,
   taken: SubnetsInUse,
-  { defaults: pools, hostSubnets, remembered }: NetworkFacts,
+  { defaults: pools, hostSubnets, view }: NetworkFacts,
 ): Allocation<Subnet> {
   const defaults = sizedFor(network, pools);
   const used = [...taken.values()].flat();
-  const former = listSubnets(remembered.get(network.spec.annotations.name)).find(
-    (it) =>
-      isInPools(it, defaults) &&
-      ![...used, ...hostSubnets].some((other) => doSubnetsOverlap(other, it)),
-  );
+  // The removed network holds its subnet while a lost node has its tasks. A node replaces it before it uses its namesake.
+  const live = [...taken].flatMap(([id, own]) => (view.get("network", id) ? own : []));
+  const isFree = (it: Subnet): boolean =>
+    isInPools(it, defaults) && ![...live, ...hostSubnets].some((one) => doSubnetsOverlap(one, it));
+  const remembered = listRememberedAddresses(view);
+  const former = listSubnets(remembered.get(network.spec.annotations.name)).find(isFree);
   if (former !== undefined) return allocated(former);
   const awaited = [...remembered.values()].flatMap(listSubnets);
   const surroundings = hostSubnets.map(({ first, prefixBits }) =>

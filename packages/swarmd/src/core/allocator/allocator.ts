@@ -25,7 +25,6 @@ import { allocateService, isAllocated, type ServiceFacts } from "./allocate-serv
 import { allocateTask } from "./allocate-task.ts";
 import { waitFor } from "./allocation.ts";
 import { findLostTasks, reservationsOfNetwork, revokeFixedAddresses } from "./fixed-addresses.ts";
-import { listRememberedAddresses } from "./identities.ts";
 import {
   addressKey,
   ingressKey,
@@ -215,7 +214,7 @@ export class Allocator implements Component {
       const facts = {
         held: this.#inUse.held,
         subnets: this.#inUse.subnets,
-        remembered: listRememberedAddresses(store),
+        view: store,
         defaults: toDefaultPools(addressPoolsOf(findCluster(store))),
         hostSubnets: [
           ...(this.#options.readHostSubnets?.() ?? []),

@@ -133,23 +133,27 @@ function nameMember(store: Batch, taskId: string, { spec }: Service): void {
 }
 
 /**
- * The record follows the newest task that the allocator has given the identity. A task that has started without one, as
- * before a switch to safe defaults, passes on what it has.
+ * Returns the task that the record follows: the newest one that the allocator has given the identity, or that has run
+ * without one, as before a switch to safe defaults. Stopped tasks count only until the service has a record.
  */
+function findSource(tasks: readonly Task[], hasRecord: boolean): Task | undefined {
+  const hasContainer = ({ status }: Task): boolean => Boolean(status.container?.containerId);
+  const hasRun = (task: Task): boolean =>
+    hasContainer(task) && (hasRecord ? task.status.state === "RUNNING" : hasStarted(task));
+  const known = tasks
+    .filter((it) => !hasRecord || (isWanted(it) && !isTerminal(it.status.state)))
+    .toSorted(compareByCreation);
+  return (
+    known.findLast((it) => addressRoleOf(it) !== undefined || hasRun(it)) ??
+    known.findLast((it) => hasContainer(it) && it.status.state === "SHUTDOWN")
+  );
+}
+
 function recordIdentity(store: Batch, replica: Replica, service: Service): void {
   const old = readIdentity(store, replica);
   const isKnown = old.serviceIds.includes(service.id);
-  const tasks = store
-    .find("task", { by: "slot", serviceId: service.id, slot: replica.slot })
-    .toSorted(compareByCreation);
-  const created = tasks.filter(({ status }) => status.container?.containerId);
-  const passesOn = (task: Task): boolean =>
-    created.includes(task) &&
-    (isKnown ? task.status.state === "RUNNING" && isWanted(task) : hasStarted(task));
-  const source =
-    tasks.findLast((it) => addressRoleOf(it) !== undefined || passesOn(it)) ??
-    // A replica that has been stopped, as on a drained node, has only such tasks.
-    (isKnown ? undefined : created.findLast(({ status }) => status.state === "SHUTDOWN"));
+  const tasks = store.find("task", { by: "slot", serviceId: service.id, slot: replica.slot });
+  const source = findSource(tasks, isKnown);
   if (source === undefined) return;
   const current = listKeepable(source).map(
     ({ addresses: [address = ""], network }) =>

@@ -1,12 +1,22 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
 import type { Service } from "@swarmkit/proto/types";
-import type { RestoreRecord, RestoreStep, SlotHost } from "@swarmkit/spec/backups";
+import {
+  isRestoreActive,
+  isRestoreWatched,
+  type RestoreRecord,
+  type RestoreStep,
+  restoreRecords,
+  type SlotHost,
+} from "@swarmkit/spec/backups";
+import { findMemberServices } from "@swarmkit/spec/clusters";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { isOnNode, slotOfService } from "@swarmkit/spec/local-data";
-import { formatShellLine } from "@swarmkit/spec/parse";
-import { formatRevertCommand } from "@swarmkit/spec/text";
+import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
+import { stackOf } from "@swarmkit/spec/stack";
+import { findRecord } from "@swarmkit/spec/swarm-state";
+import { formatRevertCommand, serviceName } from "@swarmkit/spec/text";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { listStranded } from "./restore-nodes.ts";
@@ -90,7 +100,22 @@ export function describeReplacement({ view, service, restore }: RestoreRequest):
         .map((it) => it.message),
     ];
   });
-  return [...new Set(notes.flatMap((it) => it || []))];
+  return [...new Set([...notes, describeLoneMember(view, service)].flatMap((it) => it || []))];
+}
+
+/** That repairs one member, but is rarely what a user means who wants earlier data back. */
+function describeLoneMember(view: ReadView, service: Service): string | undefined {
+  const isRestoring = ({ spec }: Service): boolean => {
+    const restore = findRecord(view, restoreRecords, spec.annotations.name);
+    return restore !== undefined && (isRestoreActive(restore) || isRestoreWatched(restore));
+  };
+  const others = findMemberServices(view, service.spec).filter((it) => !isRestoring(it));
+  if (others.length === 0) return undefined;
+  const stack = stackOf(service);
+  const remedy = stack
+    ? `run '${formatShellLine(["swarmctl", "backup", "restore", "--stack", stack, "--at", "TIME"])}'`
+    : "scale all members to 0, restore each, and scale them up";
+  return `the other members of its cluster (${nameSome(others.map(serviceName))}) keep their data, which can overwrite the restored data; to restore the whole cluster, ${remedy}`;
 }
 
 /** The other notes have the volume's name, because commands take that. */

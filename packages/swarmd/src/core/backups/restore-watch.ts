@@ -13,6 +13,7 @@ import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findCrashed, startMsMax, upMsMin } from "@swarmkit/spec/local-data-operations";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
+import { listAwaitedPeers } from "../local-data/restore-holds.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 
@@ -22,8 +23,9 @@ export function watchRestores(store: Batch, now: Millis): void {
   const isOtherActive = all.some(([, it]) => isRestoreActive(it));
   for (const [key, restore] of all.filter(([, it]) => isRestoreWatched(it))) {
     const result = judge(store, key, restore, now);
+    const isHeld = result !== undefined && listAwaitedPeers(store).has(restore.serviceId);
     // Failures count only once all the data that the service may depend on is back.
-    const isExcused = result?.phase === "failed" && isOtherActive;
+    const isExcused = isHeld || (result?.phase === "failed" && isOtherActive);
     const change = isExcused ? { releasedAt: now } : result;
     if (change !== undefined) store.update((tx) => changeRecord(tx, restoreRecords, key, change));
   }

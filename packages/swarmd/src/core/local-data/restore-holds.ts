@@ -3,14 +3,18 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import {
   currentKey,
+  formatPeerHold,
   formatVolumeHold,
   type HeldCopy,
+  isRestoreActive,
+  isRestoreWatched,
   lineageRecords,
   type RestoreRecord,
   recoveryHold,
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { findMemberServices } from "@swarmkit/spec/clusters";
 import {
   bindingsOf,
   type Copy,
@@ -44,17 +48,20 @@ interface HeldData extends Data {
 export class RestoreHolds {
   #holds: readonly HeldData[] = [];
   #holdsAll = false;
+  /** By service ID, the peer for whose restore a member waits. */
+  #awaitedPeers: ReadonlyMap<string, string> = new Map();
 
   /** Returns true if anything has changed. */
   refresh(view: ReadView): boolean {
-    const before = [this.#holds, this.#holdsAll];
+    const before = [this.#holds, this.#holdsAll, [...this.#awaitedPeers]];
     const { isDrill = false } = findRecord(view, lineageRecords, currentKey) ?? {};
     this.#holds = [...listRecords(view, restoreRecords)].flatMap(([key, it]) =>
       listHolds(key, it, isDrill),
     );
     const { phase = "done" } = findRecord(view, recoveryRecords, currentKey) ?? {};
     this.#holdsAll = phase !== "data" && phase !== "done";
-    return !isEqual(before, [this.#holds, this.#holdsAll]);
+    this.#awaitedPeers = listAwaitedPeers(view);
+    return !isEqual(before, [this.#holds, this.#holdsAll, [...this.#awaitedPeers]]);
   }
 
   observe(event: StoreEvent, view: ReadView): boolean {
@@ -64,13 +71,31 @@ export class RestoreHolds {
 
   /** Returns why the task must not be assigned. */
   explain(view: ReadView, task: Task): string | undefined {
-    return this.#holdsAll ? recoveryHold : this.explainData(view, task, task.nodeId || undefined);
+    if (this.#holdsAll) return recoveryHold;
+    const peer = this.#awaitedPeers.get(task.serviceId);
+    return peer ? formatPeerHold(peer) : this.explainData(view, task, task.nodeId || undefined);
   }
 
   /** Returns why the task must not use its data on the node, which is by default the one that has the data. */
   explainData(view: ReadView, user: VolumeUser, nodeId?: string): string | undefined {
     return findHold(view, this.#holds, user, nodeId)?.reason;
   }
+}
+
+/**
+ * Returns the restored members of clusters, each with a peer whose restore is still to come. Started beside that peer's
+ * present data, the member would copy it, and the cluster would end up with none of the restored data.
+ */
+export function listAwaitedPeers(view: ReadView): ReadonlyMap<string, string> {
+  const restores = [...listRecords(view, restoreRecords).values()];
+  const activeIds = new Set(restores.filter(isRestoreActive).map(({ serviceId }) => serviceId));
+  return new Map(
+    restores.filter(isRestoreWatched).flatMap(({ serviceId }) => {
+      const { spec } = view.get("service", serviceId) ?? {};
+      const peer = spec && findMemberServices(view, spec).find(({ id }) => activeIds.has(id));
+      return peer ? [[serviceId, peer.spec.annotations.name] as const] : [];
+    }),
+  );
 }
 
 function listHolds(key: string, restore: RestoreRecord, isDrill = false): readonly HeldData[] {

@@ -217,3 +217,40 @@ test("a local task's name on ingress is not resolved, and is kept from the engin
   expect(resolveShared("10.1.0.0", "", members).isOnIngress).toBe(true);
   expect(resolveShared("example.org", "", members).isOnIngress).toBe(false);
 });
+
+test("the members of a cluster resolve before they are healthy, in the client's own stack", () => {
+  const member = (serviceId: string, slot: number, last: number) =>
+    aTaskPlace({
+      taskId: `t${last}`,
+      serviceId,
+      taskName: `${serviceId}.${slot}`,
+      address: `10.0.1.${last}/24`,
+      state: "REACHABLE",
+      aliases: [`${serviceId.slice(2)}-${slot}`],
+    });
+  const service = (id: string) =>
+    aCarriedService({
+      id,
+      name: id,
+      stack: id[0],
+      isMember: true,
+      places: [{ networkId: "x1", virtualAddress: "10.0.1.99/24", aliases: [id.slice(2)] }],
+    });
+  const own = new Names(
+    aMapOf({
+      networks: [aCarriedNetwork()],
+      endpoints: [
+        member("a_mq", 1, 11),
+        member("a_mq", 2, 12),
+        member("a_zoo", 1, 13),
+        member("b_mq", 1, 21),
+      ],
+      services: ["a_mq", "a_zoo", "b_mq"].map(service),
+    }),
+  );
+  const find = (name: string, from = "10.0.1.12") => own.find(name, own.scopeOf([from]));
+  expect(find("zoo")).toEqual(["10.0.1.13"]);
+  expect(find("tasks.mq")).toEqual(["10.0.1.11", "10.0.1.12"]);
+  expect(find("mq")).toEqual(["10.0.1.99"]);
+  expect([find("mq-1"), find("mq-1", "10.0.1.21")]).toEqual([["10.0.1.11"], ["10.0.1.21"]]);
+});

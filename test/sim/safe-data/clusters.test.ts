@@ -1,0 +1,204 @@
+// What one label gives the members of a cluster, and what a replica's identity survives. `identity-oracle.ts` watches too.
+import { expect, test } from "vitest";
+import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+import { listRecords } from "../../../packages/spec/src/swarm-state.ts";
+import { expandTemplate } from "../../../packages/spec/src/template/index.ts";
+import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/task-dns-names.ts";
+import { taskScope } from "../../../packages/swarmd/src/core/model/task-scope.ts";
+import { ReplicaWorld } from "./replica-world.ts";
+
+const cluster = { "swarmkit.ts.cluster": "ring" };
+const backup = { "swarmkit.ts.backup": "@daily", "swarmkit.ts.backup-method": "pause" };
+const node = { hostname: "" };
+
+class World extends ReplicaWorld {
+  async ctl(line: string, files = {}, exitCode = 0): Promise<string> {
+    const result = await this.run({ line: `--timeout 10m ${line}`, files });
+    expect(result.exitCode, result.stdout + result.stderr).toBe(exitCode);
+    return result.stdout + result.stderr;
+  }
+
+  deploy(services, stack = "shop", exitCode = 0): Promise<string> {
+    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {} } }) };
+    return this.ctl(`stack deploy --resolve-image never ${stack}`, files, exitCode);
+  }
+
+  /** The tasks as their agents have got them. */
+  running() {
+    return this.hosts
+      .flatMap(({ agent }) => (agent.isCutOff ? [] : [...agent.tasks.values()]))
+      .flatMap(({ state, task }) => (state === "RUNNING" ? task : []))
+      .sort((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1));
+  }
+
+  /** `HOSTNAME ADDRESS VOLUME` for each replica. */
+  identities(): string[] {
+    return this.running().map(({ networks, slot, spec: { container } }) =>
+      [
+        container.hostname || "-",
+        networks.at(-1)?.addresses[0],
+        container.mounts[0]?.source.replace("{{.Task.Slot}}", String(slot)),
+      ].join(" "),
+    );
+  }
+}
+
+const nameOf = (task) => `${task.serviceAnnotations.name}.${task.slot}`;
+const withoutAddress = (text: string) => text.replace(/ \S+/, "");
+
+function member(replicas = 1, labels = {}, more = {}) {
+  const deploy = { replicas, labels: { ...cluster, ...labels } };
+  return { image: "box", volumes: ["data:/a"], deploy, ...more };
+}
+
+async function safeWorld(): Promise<World> {
+  const world = new World(1);
+  await world.ctl("cluster update --defaults safe");
+  return world;
+}
+
+test("members get predictable names and their own volumes, under Docker's defaults too", async () => {
+  const world = new World(1);
+  const services = { mq: member(2), zoo_a: member() };
+  await world.deploy(services);
+  const first = world.identities();
+  expect(first.map(withoutAddress)).toEqual([
+    "mq-1 shop_data-mq-1",
+    "mq-2 shop_data-mq-2",
+    "zoo-a-1 shop_data-zoo_a-1",
+  ]);
+  expect(await world.deploy(services)).not.toContain("Updating");
+  await world.ctl("service update --force shop_mq");
+  expect(world.identities()).toEqual(first);
+});
+
+test("a stack that is removed and deployed again has its addresses, although another stack came first", async () => {
+  const world = await safeWorld();
+  await world.deploy({ mq: member(3) });
+  const first = world.identities();
+  await world.ctl("stack rm shop");
+  await world.deploy({ web: { image: "box" } }, "blog");
+  await world.deploy({ api: { image: "box", deploy: { replicas: 5 } }, mq: member(3) });
+  expect(world.identities().filter((it) => it.startsWith("mq-"))).toEqual(first);
+});
+
+test("adding and removing the label gives no replica other data or another name", async () => {
+  const world = await safeWorld();
+  const plain = { ...member(), deploy: {} };
+  await world.deploy({ db: plain });
+  const [first] = world.identities();
+  expect(withoutAddress(first)).toBe("shop-db-1 shop_data");
+  await world.deploy({ db: member() });
+  expect(dnsNamesOf(world.running()[0], node)).toContain("db-1");
+  await world.ctl("service update --force shop_db");
+  expect(world.identities()).toEqual([first]);
+  await world.ctl("stack rm shop");
+  await world.deploy({ db: member() });
+  expect(world.identities()).toEqual([first]);
+
+  await world.deploy({ db: member() }, "new");
+  const own = world.identities();
+  await world.deploy({ db: { ...plain, environment: { A: "1" } } }, "new");
+  expect(world.identities()).toEqual(own);
+});
+
+test("switching the defaults keeps a replica's hostname, in both directions", async () => {
+  const world = new World(1);
+  await world.deploy({ db: { ...member(), deploy: {} } });
+  const [{ id, networks }] = world.running();
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl("service update --force shop_db");
+  expect(world.identities()).toEqual([`${id.slice(0, 12)} ${networks[0].addresses[0]} shop_data`]);
+  await world.ctl("cluster update --defaults docker");
+  await world.ctl("service update --force shop_db");
+  expect(world.running()[0].spec.container.hostname).toBe(id.slice(0, 12));
+});
+
+test.each([
+  ["has no data", { volumes: [] }],
+  ["mounts the engine's socket", { volumes: ["data:/a", "/var/run/docker.sock:/s"] }],
+  ["declines", { deploy: { labels: { "swarmkit.ts.keep-identity": "false" } } }],
+  ["shares its data", { deploy: { labels: { "swarmkit.ts.mounts": "/a=shared" } } }],
+])("a service that %s keeps no identity", async (_, more) => {
+  const world = await safeWorld();
+  for (const host of world.hosts) host.node.write("/var/run/docker.sock", { socket: "" });
+  await world.deploy({ db: { ...member(), deploy: {}, ...more } });
+  const [first] = world.identities();
+  await world.ctl("service update --force shop_db");
+  expect([first, ...world.identities()].map((it) => it[0])).toEqual(["-", "-"]);
+  expect(world.identities()).not.toEqual([first]);
+});
+
+test("a lost node's task gives up its address to the one that replaces it, and is not taken back", async () => {
+  const world = await safeWorld();
+  const labels = { "swarmkit.ts.keep-identity": "true" };
+  await world.deploy({ web: { image: "box", deploy: { labels } } });
+  const [[old], first] = [world.running(), world.identities()];
+  const host = world.hostOf(old.nodeId);
+  host.agent.isCutOff = true;
+  await world.wait(60_000);
+  expect(world.identities()).toEqual(first);
+  expect(world.view.get("task", old.id).annotations.labels).toMatchObject({
+    "swarmkit.ts.kept-addresses": "standby",
+  });
+  host.agent.isCutOff = false;
+  await world.wait(30_000);
+  expect(world.identities()).toEqual(first);
+  expect(world.running()[0].nodeId).not.toBe(old.nodeId);
+});
+
+test("a loader sees its replica's hostname and templates, but has none of its DNS names", async () => {
+  const world = await safeWorld();
+  const labels = {
+    "swarmkit.ts.backup": "@daily",
+    "swarmkit.ts.backup-command": "dump",
+    "swarmkit.ts.restore-command": "load",
+  };
+  await world.deploy({ mq: member(2, labels) });
+  world.work(true);
+  await world.ctl("backup run shop_mq");
+  const seen = new Set<string>();
+  const { onStep } = world;
+  world.onStep = () => {
+    onStep();
+    for (const task of world.running().filter((it) => it.jobIteration)) {
+      const template = `{{.Service.Name}}.{{.Task.Slot}} {{index .Service.Labels "swarmkit.ts.cluster"}}`;
+      const { value } = expandTemplate(template, taskScope(task, node));
+      seen.add(`${task.spec.container.hostname} ${value}`);
+      expect(dnsNamesOf(task, node).filter((it) => it.startsWith("mq-"))).toEqual([]);
+    }
+  };
+  await world.ctl("backup restore shop_mq");
+  expect([...seen].sort()).toEqual(["mq-1 shop_mq.1 ring", "mq-2 shop_mq.2 ring"]);
+});
+
+test("no restored member runs beside a peer that still has its present data", async () => {
+  const world = await safeWorld();
+  const names = ["zoo1", "zoo2", "zoo3"];
+  await world.deploy(Object.fromEntries(names.map((name) => [name, member(1, backup)])));
+  world.work(true);
+  for (const name of names) await world.ctl(`backup run shop_${name}`);
+  await world.wait(5000);
+  expect(await world.ctl("backup restore shop_zoo1")).toContain(
+    "keep their data, which can overwrite the restored data",
+  );
+  const before = new Set(world.running().map(({ id }) => id));
+  const { onStep } = world;
+  world.onStep = () => {
+    onStep();
+    expect(new Set(world.running().map(({ id }) => before.has(id))).size).toBeLessThan(2);
+  };
+  world.repository.isStalled = true;
+  for (const name of names) await world.ctl(`backup restore -d shop_${name}`);
+  world.repository.isStalled = false;
+  // Each later member loads for longer than a restore watches its service.
+  for (let round = 0; round < 20; round += 1) {
+    world.repository.isSlow = true;
+    await world.wait(40_000);
+    world.repository.isSlow = false;
+    await world.wait(3000);
+  }
+  for (const { notes, phase } of listRecords(world.view, restoreRecords).values())
+    expect([phase, notes]).toEqual(["done", expect.not.stringMatching(/keep their|has not run/)]);
+  expect(world.running().filter(({ id }) => !before.has(id))).toHaveLength(3);
+});
