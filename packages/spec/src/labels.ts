@@ -84,6 +84,8 @@ export const taskMarkers = {
   containerAttachment: "swarmkit.ts.container-attachment",
   move: "swarmkit.ts.move",
   moveTarget: "swarmkit.ts.move-target",
+  /** On a cluster member, the ID of the drained node that it is leaving. */
+  drainedFrom: "swarmkit.ts.drained-from",
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   /** The node must keep the task's anonymous volumes for its slot. The value is the service's mount roles. */
   keepsVolumes: "swarmkit.ts.keeps-volumes",

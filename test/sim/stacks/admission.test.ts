@@ -293,6 +293,10 @@ const cases = {
     steps: [create(`${data} --constraint node.id==node-1`), "node drain node-1"],
     ui: { kind: "drain" },
   },
+  "member-waits": {
+    steps: [create("--cluster zoo --replicas 2"), "node drain node-1"],
+    ui: { kind: "drain" },
+  },
   "empty-start": {
     steps: [
       (tx) =>

@@ -1,6 +1,7 @@
-// Rules about the local data that a drain or a removal leaves on a node.
+// Rules about the local data and the cluster members that a drain or a removal leaves on a node.
 
 import type { Node, Task } from "@swarmkit/proto/types";
+import { type Departure, explainStranded, listDepartures } from "../clusters/places.ts";
 import { isEqual } from "../equal.ts";
 import { takesTasks } from "../fitness/judge-fitness.ts";
 import { isWanted } from "../liveness.ts";
@@ -37,24 +38,54 @@ import type { Objection, Objections, Proposal, ProposedNode } from "./proposal.t
 
 const dispensable: readonly string[] = ["outdated", "incoming", "missing", "remote"];
 
-export function findLeftByDrain(
-  { after, before: node }: ProposedNode,
-  proposal: Proposal,
-): Objections {
+/** A repeated drain is judged again, but not an edit of the node's other settings. */
+function isDrain({ after, before: node }: ProposedNode): boolean {
   const isSameDrain =
     node.spec.availability === "DRAIN" &&
     nodePolicies.every((it) => readPolicy(it, after) === readPolicy(it, node.spec));
-  // A repeated drain is judged again, but not an edit of the node's other settings.
-  if (after.availability !== "DRAIN" || (isSameDrain && !isEqual(after, node.spec)))
-    return undefined;
+  return after.availability === "DRAIN" && (!isSameDrain || isEqual(after, node.spec));
+}
+
+export function findWaitingMembers(change: ProposedNode, proposal: Proposal): Objections {
+  return (isDrain(change) ? predictStranded(change, proposal) : []).map((member) => {
+    const { hasData, why, ...advice } = explainStranded(proposal.state, member, change.before);
+    return { reason: why, ...advice };
+  });
+}
+
+/** Each free host takes one member of a cluster, unless the same request closes it. */
+function predictStranded(
+  { after, before }: ProposedNode,
+  { nodes, state }: Proposal,
+): readonly Departure[] {
+  const taken = new Set<string>();
+  return listDepartures(state, before.id).filter(({ freeNodes, peers, tasks }) => {
+    const place = freeNodes
+      .filter(({ id }) => (nodes.get(id)?.after.availability ?? "ACTIVE") === "ACTIVE")
+      .map(({ id }) => `${peers[0]?.id} ${id}`)
+      .find((it) => !taken.has(it));
+    const leaves =
+      readPolicy(moveVolumesPolicy, after) || !tasks.some((it) => staysOnNode(state, it));
+    if (place !== undefined && leaves) taken.add(place);
+    return place === undefined;
+  });
+}
+
+export function findLeftByDrain(change: ProposedNode, proposal: Proposal): Objections {
+  if (!isDrain(change)) return undefined;
+  const { after, before: node } = change;
   const { state } = proposal;
   const tasks = state
     .find("task", { by: "node", nodeId: node.id })
     .filter((task) => isWanted(task) && task.spec.container?.mounts.length);
   if (readPolicy(moveVolumesPolicy, after))
     return findUnmoved(node, tasks, proposal).map((reason) => ({ reason }));
+  // These have a finding of their own, and --move-volumes would not help them.
+  const stranded = predictStranded(change, proposal).flatMap((it) => it.tasks.map(({ id }) => id));
   return [
-    ...tasks.flatMap((task) => findSeparated(task, node, state) ?? []),
+    ...tasks
+      .filter(({ id }) => !stranded.includes(id))
+      .flatMap((task) => findSeparated(task, node, state) ?? []),
     ...findWaiting(node, state),
     ...findBoundJobs(node, state),
   ];

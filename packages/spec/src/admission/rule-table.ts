@@ -13,7 +13,7 @@ import {
   findLostCredentials,
   findRevertedPasswords,
 } from "./credential-rules.ts";
-import { findLeftByDrain, findLeftByRemoval } from "./drain-rules.ts";
+import { findLeftByDrain, findLeftByRemoval, findWaitingMembers } from "./drain-rules.ts";
 import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findFailedHandovers } from "./handovers.ts";
 import {
@@ -246,6 +246,10 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     node: findLeftByDrain,
     removedNode: findLeftByRemoval,
     tasks: findLeftByPlan,
+  },
+  "member-waits": {
+    summary: "A drain stops a member of a cluster, because every other host already has one",
+    node: findWaitingMembers,
   },
   "empty-start": {
     summary:

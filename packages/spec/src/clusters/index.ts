@@ -12,3 +12,10 @@ export {
   toMemberName,
 } from "./identity.ts";
 export { clusterOf, findMemberServices, listClusters } from "./members.ts";
+export {
+  drainedFrom,
+  explainStranded,
+  listMembers,
+  listStranded,
+  noFreeHost,
+} from "./places.ts";

@@ -5,6 +5,7 @@ import type * as wire from "@swarmkit/proto/types";
 import { readIntent } from "../admission/extension-fields.ts";
 import { adviseConsent } from "../admission/risks.ts";
 import { restoreRecords } from "../backups/records.ts";
+import { breaksMajority, listMembers } from "../clusters/places.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
 import { nameSome } from "../parse/name-some.ts";
@@ -12,6 +13,7 @@ import { hasFeature } from "../policies/index.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.ts";
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
+import { nodeName } from "../text/names.ts";
 import { formatRevertCommand } from "../text/restore-command.ts";
 import { replacedName } from "./activation.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
@@ -116,6 +118,7 @@ function moveTask(request: wire.MoveTaskRequest, state: SwarmState): Decision {
       ? []
       : [...findUnmovedData(state, task, group, targetId)];
   if (skipsCopy) findings.push(...warnOfFollowers(state, task, target));
+  findings.push(...warnOfMajority(state, task, target));
   if (holder !== undefined) {
     const held = denyHeld(holder, `volume ${holder.volume}`);
     if (holder.operation !== "backup") return held;
@@ -155,6 +158,19 @@ export function denySilentWriter(
   );
   const finding = open && { ...open, remedy: adviseConsent(open, intent) };
   return finding && { status: "failed-precondition", finding };
+}
+
+function warnOfMajority(
+  state: SwarmState,
+  task: wire.Task,
+  target: wire.Node,
+): readonly wire.Finding[] {
+  const key = slotKey(task.serviceAnnotations.name, task.slot);
+  const members = listMembers(state, state.get("service", task.serviceId));
+  const count = members.filter((it) => it.key === key || it.nodeId === target.id).length;
+  if (!breaksMajority(count, members.length)) return [];
+  const reason = `${nodeName(target)} will have ${count} of the ${members.length} members of the cluster of ${key}, which loses its majority if that host fails`;
+  return [toWarning("cluster-on-one-host", key, reason)];
 }
 
 function warnOfFollowers(

@@ -46,6 +46,10 @@ export function formatAwaitedNode(
   return `${awaitedNodePrefix}${name}${data}: ${obstacle}`;
 }
 
+export function readAwaitedHost({ status }: Task): string {
+  return status.err.slice(awaitedNodePrefix.length).split(/[,:] /)[0] ?? "";
+}
+
 export function awaitsData({ status }: Task): boolean {
   return status.err.includes(", which has its data");
 }

@@ -34,6 +34,7 @@ export {
   type WaitReason,
 } from "./reasons.ts";
 export {
+  localVolumesObstacle,
   newRebalance,
   type RebalanceRecord,
   rebalancedServicesMax,

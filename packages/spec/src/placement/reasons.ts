@@ -29,7 +29,8 @@ export type ReasonCode =
   | "missing-files"
   | "pressure"
   | "affinity"
-  | "zone-max";
+  | "zone-max"
+  | "cluster-member";
 
 const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   unavailable: {
@@ -115,6 +116,11 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
     remedy: (update) =>
       `raise the limit ('${update} --zone-max LIMIT'), or label or add a node in another zone`,
     suggestsNode: true,
+  },
+  "cluster-member": {
+    words: "another member of its cluster",
+    remedy: () =>
+      "activate the drained node, add a node, or let two members share a host with 'swarmctl service move SERVICE.SLOT NODE'",
   },
 };
 

@@ -31,3 +31,6 @@ export const rebalanceRecords: RecordKind<RebalanceRecord> = defineRecordKind(
 
 /** Keeps a request within one Raft entry. A client sends more services in several requests. */
 export const rebalancedServicesMax = 100;
+
+/** The reason for skipping a service whose replicas `service move` can move. Earlier leaders write it too. */
+export const localVolumesObstacle = "it has local volumes";

@@ -1,7 +1,9 @@
 // Every problem that `status`, `doctor`, the UIs, metrics and notifications report. A row has a function and the codes
 // that it may return, with their descriptions for the manual. Codes are stable.
+
 import type { Node, Service } from "@swarmkit/proto/types";
 import { ownerIdOf } from "../releases/index.ts";
+import { detectCrowdedClusters } from "./detect-clusters.ts";
 import { detectInterruptions } from "./detect-deployments.ts";
 import { detectFloatingIp } from "./detect-floating-ip.ts";
 import { detectExpiringKeys } from "./detect-keys.ts";
@@ -89,6 +91,10 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "autoscale-blocked": "An autoscaled service is at its limit or lacks metrics.",
     "update-failed": "A failure has paused or rolled back the latest update.",
     "update-paused": "An update is waiting to be promoted or resumed.",
+  }),
+  row("swarm", detectCrowdedClusters, {
+    "cluster-on-one-host":
+      "One host has half of a cluster's members or more, although other hosts could take some.",
   }),
   row("swarm", detectInterruptions, {
     "deployment-interrupted":

@@ -3,6 +3,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { nameRisk } from "../admission/risks.ts";
 import type { BackupStatus } from "../backups/index.ts";
+import { adviseOnStranded, noFreeHost } from "../clusters/places.ts";
 import { formatTime } from "../docker/time.ts";
 import { describeLeftData } from "../events/index.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
@@ -34,6 +35,7 @@ import {
   homeDoubt,
   lackedFilesDoubt,
   laterDataDoubt,
+  readAwaitedHost,
   readAwaitedPath,
   rivalFilesDoubt,
   silentNodesDoubt,
@@ -72,6 +74,8 @@ export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): 
       remedy:
         "check that the node can reach a manager; if it goes down, only a service with protected data or --sticky-volumes keeps waiting",
     };
+  if (err.endsWith(noFreeHost))
+    return { why, ...adviseOnStranded(placeName(task, false), readAwaitedHost(task), true) };
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
   if (err.endsWith(writerObstacles.awaited))
     return { why, remedy: "resolve what that replica is waiting for, or add a node" };

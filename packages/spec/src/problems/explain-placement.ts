@@ -1,6 +1,7 @@
 // Explains the scheduler's reasons for not placing a task, with a remedy for each.
 
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
+import { adviseOnStranded, drainedFrom } from "../clusters/places.ts";
 import { takesTasks } from "../fitness/index.ts";
 import { meetsConstraints } from "../index.ts";
 import { runsEarlierRelease } from "../local-data/earlier-nodes.ts";
@@ -25,6 +26,7 @@ import { adviseOnNetworks, describeMissingOverlays } from "./explain-networks.ts
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { findPredecessor, hostPorts, type Predecessor } from "./predecessor.ts";
 import type { Reason } from "./reason.ts";
+import { placeName } from "./task-phase.ts";
 
 /** The nodes that a pending task could run on. */
 interface Reach {
@@ -94,6 +96,13 @@ const refinements: Readonly<Partial<Record<ReasonCode, Refinement>>> = {
   "max-replicas": {
     detail: ({ task }) => `the limit is ${task.spec.placement?.maxReplicas ?? 0} per node`,
   },
+  "cluster-member": {
+    detail: () => "a drain does not put two members on one host",
+    remedy: ({ nodes, task }) => {
+      const origin = nodes.find(({ id }) => id === drainedFrom(task));
+      return origin && adviseOnStranded(placeName(task, false), nodeName(origin), false);
+    },
+  },
   address: { detail: () => "a node needs its own address on each network that its tasks use" },
 };
 
@@ -135,6 +144,7 @@ export function explainPlacement(
  * go first.
  */
 function rank({ code }: WaitReason, { nodes }: Reach): number {
+  if (code === "cluster-member") return -2;
   if (code === "constraints") return nodes.length > 0 ? 2 : 0;
   if (code === "unavailable") return nodes.some(isUnavailable) ? -1 : 1;
   return 0;

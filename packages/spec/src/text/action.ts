@@ -41,15 +41,16 @@ const objectCommands = {
   "update-image": "image update NAME",
 } as const;
 
-const copyCommands = {
+const nodeCommands = {
   "choose-copy": "volume choose NAME",
+  move: "service move NAME NODE",
   "revert-copy": "volume revert NAME",
 } as const;
 
 const commands = {
   ...swarmCommands,
   ...objectCommands,
-  ...copyCommands,
+  ...nodeCommands,
   "rollback-stack": "stack rollback NAME",
 } as const;
 
@@ -57,7 +58,7 @@ const commands = {
 export type Action =
   | { readonly kind: keyof typeof swarmCommands }
   | { readonly kind: keyof typeof objectCommands; readonly name: string }
-  | { readonly kind: keyof typeof copyCommands; readonly name: string; readonly node: string }
+  | { readonly kind: keyof typeof nodeCommands; readonly name: string; readonly node: string }
   /** Without a revision, it undoes the latest deployment. */
   | { readonly kind: "rollback-stack"; readonly name: string; readonly revision?: number };
 
@@ -91,13 +92,17 @@ export function formatAction(action: Action): string {
   const { name, node, revision } = toMessage(action);
   const template = commands[action.kind].split(" ");
   // A node chooses its own hostname, which must not be read as a flag.
-  const isLast = name.startsWith("-");
+  const hasNode = template.includes("NODE");
+  const given = hasNode ? [name, node] : [name];
+  const isLast = given.some((it) => it.startsWith("-"));
   return formatShellLine([
     "swarmctl",
-    ...template.flatMap((word) => (word !== "NAME" ? word : isLast ? [] : name)),
-    ...(node === "" ? [] : ["--node", node]),
+    ...template.flatMap((word) =>
+      word === "NODE" ? [] : word !== "NAME" ? word : isLast ? [] : given,
+    ),
+    ...(node === "" || hasNode ? [] : ["--node", node]),
     ...(revision === 0 ? [] : ["--to", String(revision)]),
-    ...(isLast ? ["--", name] : []),
+    ...(isLast ? ["--", ...given] : []),
   ]);
 }
 
@@ -109,7 +114,7 @@ export function readAction(value: unknown): Pick<Remedy, "action"> {
   const given = Object.entries(value ?? {}).filter(([, it]) => (it ?? "") !== "" && it !== 0);
   const { kind, ...fields } = Object.fromEntries(given);
   if (typeof kind !== "string" || !Object.hasOwn(commands, kind)) return {};
-  const names = kind in swarmCommands ? [] : kind in copyCommands ? ["name", "node"] : ["name"];
+  const names = kind in swarmCommands ? [] : kind in nodeCommands ? ["name", "node"] : ["name"];
   const { revision } = fields;
   const hasRevision = kind === "rollback-stack" && Number.isSafeInteger(revision) && revision > 0;
   const isValid =

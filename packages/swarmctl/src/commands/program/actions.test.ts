@@ -45,8 +45,12 @@ test.each(actionKinds)("swarmctl accepts the command of %s with any name", async
     const usual = expected[index % expected.length];
     expect(await parse(calls[index] ?? []), formatAction(action)).toEqual({
       ...usual,
-      given: "name" in action ? [action.name] : [],
-      flags: { ...usual?.flags, ...("node" in action && { node: action.node }) },
+      given:
+        action.kind === "move" ? [action.name, action.node] : "name" in action ? [action.name] : [],
+      flags: {
+        ...usual?.flags,
+        ...("node" in action && action.kind !== "move" && { node: action.node }),
+      },
     });
   }
 });

@@ -2,6 +2,7 @@ import { listRecords } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import {
+  localVolumesObstacle,
   newRebalance,
   type RebalanceRecord,
   rebalancedServicesMax,
@@ -134,9 +135,13 @@ function checkResults(results: readonly Progress[], isAll: boolean): void {
     results.find(({ state }) => state === "failed") ??
     (isAll ? undefined : results.find(({ state }) => state === "skipped"));
   if (bad === undefined) return;
+  const list = `run 'swarmctl service ps ${bad.name}' to see its tasks`;
   throw new CliError(bad.state === "failed" ? "not-converged" : "failed", {
     what: `service ${bad.name} ${bad.state === "failed" ? "is not fully balanced" : "cannot be rebalanced"}`,
     why: bad.reason,
-    remedy: `run 'swarmctl service ps ${bad.name}' to see its tasks`,
+    remedy:
+      bad.reason === localVolumesObstacle
+        ? `to move a replica with its data, run 'swarmctl service move ${bad.name}.SLOT NODE'; ${list}`
+        : list,
   });
 }

@@ -3,6 +3,7 @@
 import { listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { explainStranded, listStranded } from "@swarmkit/spec/clusters";
 import { keyOfSlot, listDataOn, tracksSlots } from "@swarmkit/spec/data-model";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import {
@@ -55,7 +56,8 @@ export async function awaitDrain(
   }
   const what = "the drain is incomplete";
   if (failure === undefined) {
-    if (crash === undefined) return tell(outcome.ends);
+    if (crash === undefined)
+      return tell([...outcome.ends, ...(await checkMembers(context, nodeIds))]);
     const why = `${crash.replica} has moved, but is not running: ${crash.why}`;
     throw new CliError("failed", { what, why, remedy: adviseMoveBack(crash, nodeNames) });
   }
@@ -66,6 +68,27 @@ export async function awaitDrain(
     what,
     why: failure,
     remedy: `fix the problem and run the command again; a task that was stopped but not moved stays down until then, or until you run 'swarmctl node activate ${formatShellLine(nodeIds)}'`,
+  });
+}
+
+/** Describes the cluster members that wait. Throws if their volumes were to move, because a script may remove the node next. */
+async function checkMembers(
+  { client }: CommandContext,
+  nodeIds: readonly string[],
+): Promise<readonly string[]> {
+  const waiting = await readSwarm(client, (state) =>
+    nodeIds
+      .flatMap((id) => state.get("node", id) ?? [])
+      .flatMap((node) =>
+        listStranded(state, node.id).map((it) => ({ node, ...explainStranded(state, it, node) })),
+      ),
+  );
+  const left = waiting.find((it) => it.hasData && readPolicy(moveVolumesPolicy, it.node.spec));
+  if (left === undefined) return waiting.map(({ remedy, why }) => `${why}; ${remedy}`);
+  throw new CliError("failed", {
+    what: "the drain is incomplete",
+    why: left.why,
+    remedy: left.remedy,
   });
 }
 

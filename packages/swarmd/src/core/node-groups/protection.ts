@@ -3,6 +3,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
+import { listStranded, noFreeHost } from "@swarmkit/spec/clusters";
 import { findLoss, findNodeOf, isSticky, listDataOn } from "@swarmkit/spec/data-model";
 import { findHome, findHomeOf, isOnOwnDisk } from "@swarmkit/spec/directories";
 import { isNodeLost } from "@swarmkit/spec/fitness";
@@ -47,7 +48,7 @@ export class Protection {
         remedy: `drain its node, and run 'swarmctl node rm --force ${node.id}'`,
       };
     const found = this.#explainData(node.id) ?? explainKeepLabel(node);
-    if (found !== undefined || isReady(node)) return found;
+    if (found !== undefined || isReady(node)) return found ?? this.#explainMember(node.id);
     const why = this.#explainLost(node);
     return why === undefined ? undefined : { why, remedy: "" };
   }
@@ -103,6 +104,17 @@ export class Protection {
           remedy: "create it again on another node if you need it, and remove this one",
         };
     return undefined;
+  }
+
+  /** Deleting the machine would end the member's wait, and put it on the host of another. */
+  #explainMember(nodeId: string): Reason | undefined {
+    const [member] = listStranded(this.#view, nodeId);
+    return (
+      member && {
+        why: `has ${member.key}, and ${noFreeHost}`,
+        remedy: `add a node, or run 'swarmctl service move ${member.key} NODE'`,
+      }
+    );
   }
 
   #explainLost(node: Node): string | undefined {

@@ -1,9 +1,11 @@
 // Writes that are safe against stale state. Each reads the latest object and changes it only if the change still
 // applies.
+
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import { isOnNode, isTerminal } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { assert } from "../lib/assert.ts";
+import { withDrainedNode } from "../model/drained-members.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import type { Batch, ReadView, WriteResult, WriteTransaction } from "../store/types.ts";
 import { isForward, isWrittenOff } from "./task-health.ts";
@@ -47,7 +49,7 @@ export function discardTask(transaction: WriteTransaction, taskId: string): bool
 }
 
 export function createTask(transaction: WriteTransaction, task: Task): void {
-  mustWrite(transaction.create("task", task));
+  mustWrite(transaction.create("task", withDrainedNode(transaction, task)));
 }
 
 /** Creates a task, unchanged, in its own update. */

@@ -4,7 +4,7 @@ import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { findHomeOf } from "@swarmkit/spec/directories";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
-import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
+import { localVolumesObstacle, newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findRecord, putRecord } from "./records.ts";
 
@@ -14,7 +14,7 @@ export function findRebalanceObstacle(service: Service, view?: ReadView): string
   const mounts = spec.task.container?.mounts ?? [];
   if (spec.replicated === undefined || serviceMarkers.run in spec.annotations.labels)
     return "it is not a replicated service";
-  if (hasStickyVolumes(spec) || mounts.some(isLocalVolume)) return "it has local volumes";
+  if (hasStickyVolumes(spec) || mounts.some(isLocalVolume)) return localVolumesObstacle;
   if (mounts.some(isWritableBind)) return "it writes to a bind mount";
   if (view && findHomeOf(view, spec)) return "it mounts files of its stack's directory";
   if (mounts.some(({ type }) => type === "CLUSTER")) return "it has cluster volumes";

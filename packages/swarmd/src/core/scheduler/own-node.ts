@@ -3,6 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { listStranded, noFreeHost } from "@swarmkit/spec/clusters";
 import {
   type DataNode,
   describeLackedFiles,
@@ -55,6 +56,7 @@ import type { AwaitedNodes } from "./awaited-nodes.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
+import { isMember } from "./rules/member-spread.ts";
 import { findSharedNode } from "./shared-place.ts";
 import { findExpiredNodeId } from "./slot-history.ts";
 import { awaitsRepair, findUnfitWait, type WaitContext } from "./unfit-wait.ts";
@@ -67,6 +69,7 @@ export type NodeDecision =
 
 type Context = WaitContext & { readonly awaited: AwaitedNodes; readonly isPlan?: boolean };
 
+const drainedObstacle = "it is drained";
 const anywhere: NodeDecision = { kind: "anywhere" };
 
 /** Whether `chooseOwnNode` could ever return anything but `anywhere` for the task, given the service's current spec. */
@@ -162,7 +165,10 @@ function followData(
   if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
   if (own.hasData && !own.isRequired && awaitsRepair(view, task, node.node))
     return wait(repairObstacle);
-  const obstacle = describeUnavailable(node.node) ?? explainFailures(filters, [verdict]);
+  const obstacle =
+    describeStranded(task, node.node, view) ??
+    describeUnavailable(node.node) ??
+    explainFailures(filters, [verdict]);
   // The predecessor may hold the ports or resources that this task needs.
   const isFull = filters[verdict.position]?.isStatic === false;
   const predecessor = isFull ? findPredecessor(task, view) : undefined;
@@ -311,6 +317,14 @@ function isReconnecting({ status }: Node): boolean {
   return status.state !== "READY" && status.state !== "DOWN";
 }
 
+function describeStranded(task: Task, node: Node, view: ReadView): string | undefined {
+  if (!isMember(view.get("service", task.serviceId)) || moveMarkerOf(task) === "planned")
+    return undefined;
+  if (describeUnavailable(node) !== drainedObstacle) return undefined;
+  const isStranded = listStranded(view, node.id).some((it) => it.service.id === task.serviceId);
+  return isStranded ? `${drainedObstacle}, and ${noFreeHost}` : undefined;
+}
+
 function describeUnavailable(node: Node): string | undefined {
   const { spec } = node;
   const { contact, isDisabled } = judgeFitness(node);
@@ -318,5 +332,5 @@ function describeUnavailable(node: Node): string | undefined {
   if (isDisabled) return unfitObstacle;
   if (spec.availability === "ACTIVE")
     return contact === "connected" ? undefined : reconnectingObstacle;
-  return spec.availability === "DRAIN" ? "it is drained" : "it is paused";
+  return spec.availability === "DRAIN" ? drainedObstacle : "it is paused";
 }

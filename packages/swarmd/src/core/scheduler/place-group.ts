@@ -1,9 +1,11 @@
 // Assigns as many of a group's tasks as fit. Nodes are compared in this order: suitable for the other users of its
 // volumes, without an expired lease, fit, without pressure, with room that a hook need not borrow, not faulty,
-// soft affinities as listed, not known to lack the image, zones, strategy.
+// soft affinities as listed, not known to lack the image, zones, fewest members of its cluster, strategy.
 // There are no scores, so a lesser criterion never outvotes a greater one.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isFenced } from "@swarmkit/spec/fencing";
+import { findServiceOf } from "@swarmkit/spec/in-force";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView } from "../store/types.ts";
 import { lenderIdOf } from "./borrow-reservations.ts";
@@ -11,6 +13,7 @@ import type { Filter } from "./filter.ts";
 import { fitFilter, pressureFilter, resourceFilter } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { PlacementTree } from "./placement-tree.ts";
+import { isMember, MemberSpread } from "./rules/member-spread.ts";
 import { findExpiredNodeId } from "./slot-history.ts";
 import { findStrategy, seedOf } from "./strategy.ts";
 import { imageKey } from "./task-failures.ts";
@@ -30,20 +33,32 @@ export interface GroupPlacement {
 
 /** Returns the rejection of every node if tasks remain. */
 export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonly Rejection[] {
-  const preferred = listPreferences(group, placement);
+  const spread = findSpread(group, placement.view);
+  const preferred = listPreferences(group, placement, spread !== undefined);
   for (;;) {
-    const granted = grant(preferred, group.filters, placement.nodes);
-    const rejected = fill(group, [...group.filters, ...granted], placement);
+    const granted = grant(preferred, group.filters, placement.nodes, spread);
+    const rejected = fill(group, [...group.filters, ...granted], placement, spread);
     if (granted.length === 0 || group.tasks.size === 0) return rejected;
   }
 }
 
-function listPreferences(group: TaskGroup, placement: GroupPlacement): readonly Filter[] {
+function findSpread({ sample, tasks }: TaskGroup, view: ReadView): MemberSpread | undefined {
+  if (!isMember(view.get("service", sample.serviceId))) return undefined;
+  const service = findServiceOf(view, sample);
+  const slots = [...tasks.ids()].flatMap((id) => view.get("task", id)?.slot ?? []);
+  return service && new MemberSpread(view, service, new Set(slots));
+}
+
+function listPreferences(
+  group: TaskGroup,
+  placement: GroupPlacement,
+  isSpread: boolean,
+): readonly Filter[] {
   const { nodes, now, view, preferred } = placement;
   const { sample, softFilters: soft } = group;
   const key = failureKey(sample);
   // Otherwise the ranking within each zone puts faulty nodes last.
-  const avoidsFaulty = soft.length > 0 || findStrategy(sample, view) === "random";
+  const avoidsFaulty = isSpread || soft.length > 0 || findStrategy(sample, view) === "random";
   const soundFilter: Filter = {
     reason: "unavailable",
     isStatic: true,
@@ -87,14 +102,16 @@ function grant(
   preferred: readonly Filter[],
   filters: readonly Filter[],
   nodes: readonly NodeInfo[],
+  spread: MemberSpread | undefined,
 ): readonly Filter[] {
-  if (preferred.length === 0) return [];
+  if (preferred.length === 0 && spread === undefined) return [];
   let suitable = nodes.filter((node) => filters.every((filter) => filter.passes(node)));
-  return preferred.filter((prefer) => {
+  const granted = preferred.filter((prefer) => {
     const fulfilling = suitable.filter((node) => prefer.passes(node));
     if (fulfilling.length > 0) suitable = fulfilling;
     return fulfilling.length > 0;
   });
+  return spread && suitable.length > 0 ? [...granted, spread.preferAmong(suitable)] : granted;
 }
 
 /** Assigns tasks until no node passes the filters. Returns the nodes that were rejected. */
@@ -102,6 +119,7 @@ function fill(
   group: TaskGroup,
   filters: readonly Filter[],
   placement: GroupPlacement,
+  spread: MemberSpread | undefined,
 ): readonly Rejection[] {
   const { assign, nodes, now, replaced, view } = placement;
   const { rules, sample } = group;
@@ -123,6 +141,7 @@ function fill(
     if (node === undefined) break;
     if (!assign(taskId, task, node)) continue;
     for (const filter of rules.filters) filter.add(node.node);
+    spread?.add(node.node);
     tree.confirm();
   }
   return rejected;

@@ -8,6 +8,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { drainedFrom } from "@swarmkit/spec/clusters";
 import {
   describeLackedFiles,
   describeMissingCopy,
@@ -206,9 +207,10 @@ export class Scheduler implements Component {
     }
   }
 
-  /** A planned move and a moved directory have their own filters, and rules do not count the tasks that a replacement replaces. */
+  /** Planned moves, drained members and moved directories have their own filters, and rules do not count replaced tasks. */
   #isUnique(task: Task, store: Batch): boolean {
-    if (moveMarkerOf(task) === "planned" || directoryFilters(task, store).length > 0) return true;
+    if (moveMarkerOf(task) === "planned" || drainedFrom(task) !== undefined) return true;
+    if (directoryFilters(task, store).length > 0) return true;
     return this.#rules.has(task.serviceId) && findLeavingNodes(task, store).length > 0;
   }
 
@@ -334,7 +336,8 @@ export class Scheduler implements Component {
       this.#tryBound(isDue, store, now);
       const groups = this.#groups.list().filter(({ sample }) => isDue(sample));
       for (const group of groups.sort((left, right) => compareWaiting(left.tasks, right.tasks))) {
-        const isStale = (group.needsVolumes && volumes.size > 0) || this.#hasStaleRules(group);
+        const isStale =
+          this.#areRulesStale || group.isOutdatedBy(this.#shiftedIds, volumes.size > 0);
         if (group.isBlocked && !isStale) this.#retryGroup(group, changed, store, now);
         else this.#placeGroup(group, store, now);
       }
@@ -347,10 +350,6 @@ export class Scheduler implements Component {
     // Withdraw volumes last, so that a volume stays published if its next user is on the same node.
     for (const volumeId of volumes) withdrawVolume(volumeId, this.#volumes, store);
     this.#groups.explain(store, now);
-  }
-
-  #hasStaleRules({ rules: { countedIds } }: TaskGroup): boolean {
-    return this.#areRulesStale || [...this.#shiftedIds].some((id) => countedIds.has(id));
   }
 
   /** Retries preassigned tasks that may be waiting for a volume. */

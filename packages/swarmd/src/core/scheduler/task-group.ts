@@ -1,4 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
+import { drainedFrom } from "@swarmkit/spec/clusters";
 import { formatNoNode } from "@swarmkit/spec/placement";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
@@ -7,6 +8,7 @@ import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
 import { directoryFilters, releaseFilters } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
+import { drainFilters } from "./rules/member-spread.ts";
 import {
   findLeavingNodes,
   noRules,
@@ -98,9 +100,17 @@ export class TaskGroup {
       ...this.#ownFilters,
       ...directoryFilters(this.sample, view),
       ...releaseFilters(this.sample, view),
+      ...drainFilters(this.sample, view),
     ];
     this.#filters = [...own, ...selectFilters(rules, false, leaving)];
     this.#softFilters = selectFilters(rules, true, leaving);
+  }
+
+  /** Whether nodes that have not changed may have become suitable. A drained member's filter depends on all nodes. */
+  isOutdatedBy(shiftedIds: ReadonlySet<string>, haveVolumesChanged: boolean): boolean {
+    if (this.needsVolumes && haveVolumesChanged) return true;
+    if (drainedFrom(this.sample) !== undefined) return true;
+    return [...shiftedIds].some((id) => this.#rules.countedIds.has(id));
   }
 
   get isBlocked(): boolean {

@@ -2,6 +2,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { drainedFrom } from "@swarmkit/spec/clusters";
 import { describeDoubt, findDataNode, locateVolumes } from "@swarmkit/spec/data-model";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import { overtimeMsMax } from "@swarmkit/spec/health";
@@ -26,9 +27,10 @@ import { checkChoice, chooseTargetCopies } from "./move-records.ts";
 /** Returns no changes while the move has to wait. */
 export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRecord> {
   const { transaction, restarts, service } = world;
-  const [{ nodeId: runsOn = "", status } = {}] =
-    listMembers(transaction, service, request)[0]?.wanted ?? [];
-  const { sourceId: dataNodeId = runsOn, doubt } = findSource(world, request);
+  const [task] = listMembers(transaction, service, request)[0]?.wanted ?? [];
+  const { nodeId: runsOn = "", status } = task ?? {};
+  const lastNodeId = runsOn || (task && drainedFrom(task)) || "";
+  const { sourceId: dataNodeId = lastNodeId, doubt } = findSource(world, request);
   // A drain's move keeps the drained node as its source, because the drain recognizes its failed moves by that.
   const sourceId = request.isDrain ? request.sourceId : dataNodeId;
   const user = slotOfService(service, request.slot);

@@ -3,10 +3,11 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
+import { listStranded } from "@swarmkit/spec/clusters";
 import { tracksSlots } from "@swarmkit/spec/data-model";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { listVersions } from "@swarmkit/spec/in-force";
-import { drainRecords } from "@swarmkit/spec/local-data";
+import { drainRecords, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { earliest, type Millis } from "../../lib/time.ts";
@@ -17,7 +18,7 @@ import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isNodeLost, isServing } from "../task-health.ts";
 import { findHeadroom, startsFirst } from "./budget.ts";
-import { moveNextVolumes } from "./drain-volumes.ts";
+import { moveNextVolumes, stays } from "./drain-volumes.ts";
 
 const listedSlotsMax = 1000;
 
@@ -32,14 +33,35 @@ export interface DrainPass {
 export interface DrainWait {
   readonly serviceIds: readonly string[];
   readonly until: Millis | undefined;
+  /** Whether a cluster member waits for a host, which a change of any node may provide. */
+  readonly awaitsHost?: boolean;
 }
 
 export function drainNode(pass: DrainPass): DrainWait {
+  const members = listStranded(pass.store, pass.node.id);
+  for (const { service, tasks } of members) stopWithoutReplacement(pass, service, tasks);
+  const { serviceIds, until } = moveTasks(
+    pass,
+    members.map(({ key }) => key),
+  );
+  const peerIds = members.flatMap(({ peers }) => peers.map(({ id }) => id));
+  return { serviceIds: [...serviceIds, ...peerIds], until, awaitsHost: members.length > 0 };
+}
+
+/** A member's replacement that was to start first finds no host. It counts against the budget already. */
+function stopWithoutReplacement(pass: DrainPass, service: Service, tasks: readonly Task[]): void {
+  const old = tasks.find(({ nodeId }) => nodeId === pass.node.id);
+  const isRefused = tasks.some((it) => it.nodeId === "" && moveMarkerOf(it) === "start-first");
+  if (old && isRefused && findHeadroom(pass.store, service, pass.now).stops >= 0)
+    stopFirst(pass, service, old);
+}
+
+function moveTasks(pass: DrainPass, stranded: readonly string[]): DrainWait {
   const { store, node, now } = pass;
   const movesVolumes = readPolicy(moveVolumesPolicy, node.spec);
   // The tasks of a node that is down are handled as lost, whatever its availability.
   const isUp = !isNodeLost(node);
-  const data = isUp && movesVolumes ? moveNextVolumes(store, node) : undefined;
+  const data = isUp && movesVolumes ? moveNextVolumes(store, node, stranded) : undefined;
   const moved = data?.slots ?? [];
   const movedIds = moved.map(({ service }) => service.id);
   const live = isUp ? findLiveTasks(pass) : [];
@@ -65,6 +87,7 @@ export function drainNode(pass: DrainPass): DrainWait {
     if (
       !isUrgent &&
       movesVolumes &&
+      !tasks.some(({ slot }) => stays(store, { service, slot }, node, stranded)) &&
       listVersions(store, service).some(({ spec }) => tracksSlots(store, spec))
     )
       return undefined;

@@ -3,6 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
+import { clusterOf } from "@swarmkit/spec/clusters";
 import {
   findDataNode,
   findLeftPath,
@@ -28,7 +29,7 @@ import {
   type MoveGroup,
 } from "@swarmkit/spec/local-data-operations";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { listRecords, putRecord } from "../../records/records.ts";
+import { listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 
@@ -45,8 +46,14 @@ export interface DrainedData {
   readonly keys: readonly string[];
 }
 
-export function moveNextVolumes(store: Batch, node: Node): DrainedData {
-  const slots = findSlotsWithData(store, node);
+/** `stranded` has the keys of the cluster members that no host can take. Their volumes stay, with all their users. */
+export function moveNextVolumes(
+  store: Batch,
+  node: Node,
+  stranded: readonly string[],
+): DrainedData {
+  const slots = findSlotsWithData(store, node).filter((it) => !stays(store, it, node, stranded));
+  withdrawMoves(store, stranded);
   const moves = listRecords(store, moveRecords);
   const own = [...moves.values()].filter(({ sourceId }) => sourceId === node.id);
   const failed = own.filter(({ isDrain, phase }) => isDrain && phase === "failed");
@@ -89,6 +96,26 @@ export function moveNextVolumes(store: Batch, node: Node): DrainedData {
   return { slots, keys: awaited.map(keyOf) };
 }
 
+export function stays(
+  view: ReadView,
+  { service, slot }: DataSlot,
+  node: Node,
+  stranded: readonly string[],
+): boolean {
+  if (stranded.length === 0) return false;
+  const { companions } = findMoveGroup(view, slotOfService(service, slot), node.id);
+  return [keyOfSlot(service, slot), ...companions].some((key) => stranded.includes(key));
+}
+
+/** Another member may have taken the last free host since a move was requested. */
+function withdrawMoves(store: Batch, stranded: readonly string[]): void {
+  for (const [key, { isDrain, phase }] of stranded.length > 0
+    ? listRecords(store, moveRecords)
+    : [])
+    if (isDrain && phase === "placing" && stranded.includes(key))
+      store.update((transaction) => removeRecord(transaction, moveRecords, key));
+}
+
 /** Includes the tasks that wait for the node. Jobs come last, because their volumes may move with a replica's. */
 function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataSlot[] {
   const { slots, volumes } = listDataOn(view, nodeId);
@@ -109,6 +136,7 @@ function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataS
     .filter(({ spec }) => !isGlobal(spec));
   const isJobOwner = ({ spec }: Service): boolean => isCronJob(spec) || isJob(spec);
   const countWritten = ({ spec }: Service): number => localVolumesOf(spec.task).length;
+  const rankMember = ({ spec }: Service): number => Number(clusterOf(spec) === undefined);
   const hasDataHere = (task: Task): boolean =>
     isWanted(task) &&
     !isHeld(task) &&
@@ -117,8 +145,12 @@ function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataS
       locateVolumes(view, task).some(({ node }) => node?.id === nodeId));
   const replicas = services
     .filter((service) => !isJobOwner(service))
-    // A move is named after its first slot, and users know a shared volume by its writer.
-    .sort((left, right) => countWritten(right) - countWritten(left))
+    // A move is named after its first slot, and users know a shared volume by its writer. That slot also
+    // decides the target, which must suit a cluster member.
+    .sort(
+      (left, right) =>
+        rankMember(left) - rankMember(right) || countWritten(right) - countWritten(left),
+    )
     .flatMap((service) =>
       view
         .find("task", { by: "service", serviceId: service.id })

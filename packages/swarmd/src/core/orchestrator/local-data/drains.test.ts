@@ -167,7 +167,7 @@ test("a failed move from a node that is no longer drained does not hold up anoth
   const failed = { ...newMove, sourceId: "node-2", isDrain: true, phase: "failed" } as const;
   world.harness.batch((store) => {
     store.update((tx) => putRecord(tx, moveRecords, "web.1", failed));
-    moveNextVolumes(store, world.harness.get("node", "node-1"));
+    moveNextVolumes(store, world.harness.get("node", "node-1"), []);
   });
   expect(findRecord(world.harness.latest, moveRecords, "web.1")).toMatchObject({
     phase: "requested",

@@ -23,6 +23,8 @@ export class Drains {
   readonly #awaited = new Map<string, ReadonlySet<string>>();
   /** Nodes whose drain has ended. They may have been drained again since, which starts a new deadline. */
   readonly #ended = new Set<string>();
+  /** The drained nodes with a cluster member that no other host can take. */
+  readonly #awaitingHost = new Set<string>();
   readonly #deadlines = new DeadlineQueue();
 
   constructor(restarts: RestartSupervisor) {
@@ -43,6 +45,7 @@ export class Drains {
       const { id, spec } = event.object;
       if (event.kind !== "remove" && spec.availability === "DRAIN") this.#deadlines.set(id, now);
       else if (this.#awaited.delete(id)) this.#ended.add(id);
+      for (const nodeId of this.#awaitingHost) this.#deadlines.set(nodeId, now);
       return;
     }
     for (const [nodeId, serviceIds] of this.#awaited) {
@@ -55,9 +58,16 @@ export class Drains {
     this.#ended.clear();
     for (const nodeId of this.#deadlines.takeDue(now)) {
       const node = store.get("node", nodeId);
+      this.#awaitingHost.delete(nodeId);
       if (node?.spec.availability !== "DRAIN") continue;
-      const { serviceIds, until } = drainNode({ store, restarts: this.#restarts, node, now });
+      const { awaitsHost, serviceIds, until } = drainNode({
+        store,
+        restarts: this.#restarts,
+        node,
+        now,
+      });
       this.#awaited.set(nodeId, new Set(serviceIds));
+      if (awaitsHost) this.#awaitingHost.add(nodeId);
       if (until !== undefined) this.#deadlines.set(nodeId, until);
     }
   }

@@ -1,6 +1,7 @@
 // Finds the move that improves a service's placement most. A task moves only if the scheduler's comparison ranks another
 // node strictly above the task's own, with the task itself left out. Every move therefore lowers the number of broken
 // rules or a sum of squared task counts, so a rebalance ends, and a second one finds nothing to do.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
@@ -10,8 +11,9 @@ import type { Filter } from "../filter.ts";
 import { fitFilter, pressureFilter } from "../filters.ts";
 import type { NodeInfo } from "../node-info.ts";
 import type { NodeSet } from "../node-set.ts";
+import { isMember, MemberSpread } from "../rules/member-spread.ts";
 import type { PlacementRules } from "../rules/placement-rules.ts";
-import { countActive, type RuleFilter } from "../rules/rule-filter.ts";
+import { type Cost, compareCosts, countActive, type RuleFilter } from "../rules/rule-filter.ts";
 import { findStrategy } from "../strategy.ts";
 import { groupKey } from "../task-group.ts";
 
@@ -40,30 +42,30 @@ export interface Move {
   readonly hasRules: boolean;
 }
 
-/** Compared element by element; lower is better. */
-type Cost = readonly number[];
-
 export function findMove(search: MoveSearch, placement: Placement): Move | undefined {
   const { service, tasks, view } = search;
   const { nodes, rules } = placement;
   const { filters } = rules.build({ serviceId: service.id, slot: 1 }, { view, nodes }, true);
   const isAnchor = rules.findAnchors(service, { view, nodes });
-  const targets = findTargets(search, placement, filters);
-  const costOf = toCostFunction(search, nodes, filters);
+  const spread = isMember(service) ? new MemberSpread(view, service) : undefined;
+  const targets = findTargets(search, placement, filters, spread);
+  const costOf = toCostFunction(search, nodes, filters, spread);
   let best: { readonly task: Task; readonly target: NodeInfo; readonly from: Cost } | undefined;
   // The highest slot of each node stands for all of the service's tasks there.
   for (const [nodeId, task] of new Map(tasks.map((one) => [one.nodeId, one]))) {
     const source = nodes.get(nodeId);
     if (source === undefined || isAnchor?.(source.node) === true) continue;
     const from = costOf(source, source.node);
-    if (best !== undefined && compare(from, best.from) <= 0) continue;
+    if (best !== undefined && compareCosts(from, best.from) <= 0) continue;
+    // Only a broken hard rule justifies putting a cluster's members closer together.
     const [to] = targets
       .filter((target) => target !== source)
+      .filter((target) => from[0] !== 0 || !spread?.isCrowdedBy(source.node, target.node))
       .map((target) => ({ target, cost: costOf(target, source.node) }))
-      .filter(({ cost }) => cost[0] === 0 && compare(cost, from) < 0)
+      .filter(({ cost }) => cost[0] === 0 && compareCosts(cost, from) < 0)
       .sort(
         (left, right) =>
-          compare(left.cost, right.cost) || compareLoad(left.target, right.target, service),
+          compareCosts(left.cost, right.cost) || compareLoad(left.target, right.target, service),
       );
     if (to !== undefined) best = { task, target: to.target, from };
   }
@@ -71,7 +73,7 @@ export function findMove(search: MoveSearch, placement: Placement): Move | undef
     best && {
       task: best.task,
       target: best.target,
-      hasRules: filters.length > 0 || isAnchor !== undefined,
+      hasRules: filters.length > 0 || isAnchor !== undefined || spread !== undefined,
     }
   );
 }
@@ -95,27 +97,31 @@ function toCostFunction(
   { evensTotals, service, view }: MoveSearch,
   nodes: NodeSet,
   filters: readonly RuleFilter[],
+  spread: MemberSpread | undefined,
 ): (node: NodeInfo, source: Node) => Cost {
   const { id, spec } = service;
   const hard = filters.filter(({ isSoft }) => !isSoft);
   const soft = filters.filter(({ isSoft }) => isSoft);
-  const zones = listZones(service).map((zoneOf) =>
+  const zones = (spread ? [] : listZones(service)).map((zoneOf) =>
     countActive(nodes.values(), zoneOf, new Set([id])),
   );
   const isSpread = findStrategy({ serviceId: id, slot: 1, spec: spec.task }, view) === "spread";
-  // Moving such a task is an outage, which only a broken hard rule justifies.
+  // Moving such a task is an outage, which only a broken hard rule justifies. A member is not moved just for load.
   const stopsFirst = spec.update?.order !== "START_FIRST" || fixedAttachmentsOf(spec).length > 0;
   const isSingle = spec.replicated?.replicas === 1 && stopsFirst;
   return (info, source) => {
     const leaving = [source];
     const broken = hard.filter((filter) => !filter.passes(info, leaving)).length;
-    if (isSingle) return [broken];
+    if (isSingle && spread === undefined) return [broken];
     const own = Number(info.id === source.id);
     return [
       broken,
       ...soft.map((filter) => Number(!filter.passes(info, leaving))),
       ...zones.map((counts) => counts.at(info.node, leaving)),
-      ...(isSpread ? [info.activeCountOf(id) - own, evensTotals ? info.activeCount - own : 0] : []),
+      ...(spread?.costOf(info.node, leaving) ?? []),
+      ...(isSpread && !isSingle
+        ? [info.activeCountOf(id) - own, evensTotals ? info.activeCount - own : 0]
+        : []),
     ];
   };
 }
@@ -125,6 +131,7 @@ function findTargets(
   { mayReceive, now, service, tasks }: MoveSearch,
   placement: Placement,
   rules: readonly RuleFilter[],
+  spread: MemberSpread | undefined,
 ): readonly NodeInfo[] {
   const sample = tasks.at(-1);
   if (sample === undefined) return [];
@@ -145,10 +152,11 @@ function findTargets(
     const places = rules
       .map(({ attribute }) => attribute(info.node))
       .map((place) => (place === info.id ? "" : place));
-    return JSON.stringify([zoneOf?.(info.node), places, rules.map((rule) => rule.passes(info))]);
+    const verdicts = rules.map((rule) => rule.passes(info));
+    return JSON.stringify([zoneOf?.(info.node), places, verdicts, spread?.costOf(info.node)]);
   };
   const classes =
-    zoneOf === undefined && rules.length === 0
+    zoneOf === undefined && rules.length === 0 && spread === undefined
       ? [suitable]
       : [...Map.groupBy(suitable, classOf).values()];
   return classes.flatMap((members) =>
@@ -162,9 +170,4 @@ function compareLoad(left: NodeInfo, right: NodeInfo, { id }: Service): number {
     left.activeCount - right.activeCount ||
     (left.id < right.id ? -1 : 1)
   );
-}
-
-function compare(left: Cost, right: Cost): number {
-  const position = left.findIndex((value, at) => value !== right[at]);
-  return position < 0 ? 0 : (left[position] ?? 0) - (right[position] ?? 0);
 }

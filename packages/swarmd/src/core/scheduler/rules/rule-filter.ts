@@ -54,3 +54,11 @@ export function countActive(
     for (const info of nodes) counts.add(info.node, info.activeCountAmong(serviceIds));
   return counts;
 }
+
+/** Compared element by element; lower is better. */
+export type Cost = readonly number[];
+
+export function compareCosts(left: Cost, right: Cost): number {
+  const position = left.findIndex((value, at) => value !== right[at]);
+  return position < 0 ? 0 : (left[position] ?? 0) - (right[position] ?? 0);
+}
