@@ -182,7 +182,7 @@ test.each([
     await ctl(world, "node pause h3");
     await createCluster(world, new Random(1, "ways"), 2, flags);
     const [key = ""] = [...locate(world)].find(([, host]) => host === "h1") ?? [];
-    const drain = await ctl(world, `node drain h1 --wait ${move}`, code);
+    const drain = await ctl(world, `--timeout 60s node drain h1 --wait ${move}`, code);
     expect(drain).toContain(`${key} stops and waits for h1`);
     expect(countOn(world, ["h1", "h2"])).toEqual([0, 1]);
     const status = JSON.stringify(listProblems(world));
@@ -244,4 +244,49 @@ test.each(seeds(12))("the offered moves protect the majority, seed %i", async (s
     await ctl(world, action ? formatAction(action).replace("swarmctl ", "") : "no action");
   }
   expect(locate(world).size).toBe(size);
+});
+
+test.each([
+  ["--constraint node.id!=h3", ""],
+  ["--reserve-cpu 0.4", "--reserve-cpu 0.7"],
+  ["--affinity service!=other", ""],
+  ["--affinity node.id!=h3", ""],
+  ["", "--affinity service!=m*"],
+  ["--placement-pref spread=node.labels.zone --zone-max 2", ""],
+])("a move is offered only to a host that takes a member with '%s'", async (flags, other) => {
+  const world = createWorld(1, ["a", "b", flags.includes("zone") ? "" : "b", "b"]);
+  await ctl(world, `service create -d --name other --constraint node.id==h3 ${other} box`);
+  await ctl(world, "node pause h3 h4");
+  await ctl(world, `service create --name m --cluster c --replicas 3 ${flags} box`);
+  await ctl(world, "node activate h3");
+  expect(findCrowding(world)).toBeUndefined();
+  await ctl(world, "node activate h4");
+  const [, move = ""] =
+    /'swarmctl (service move m\.\d h4)'/.exec(findCrowding(world)?.reasons[0]?.remedy ?? "") ?? [];
+  await ctl(world, move);
+  expect(countOn(world, ["h1", "h2", "h4"])).toEqual([1, 1, 1]);
+});
+
+test("one deployment spreads a service for each member, as its dry run says", async () => {
+  const hosts = ["h1", "h2", "h3"];
+  const world = createWorld(1, hosts);
+  await ctl(world, "service create -d --name load --replicas 9 --constraint node.id==h2 box");
+  const member = { image: "box", deploy: { labels: { "swarmkit.ts.cluster": "zoo" } } };
+  const files = {
+    "compose.yaml": JSON.stringify({ services: { a: member, b: member, c: member } }),
+  };
+  const plan = await world.run({ line: "stack deploy --dry-run m", files });
+  await world.run({ line: "stack deploy m", files });
+  expect(countOn(world, hosts)).toEqual([1, 1, 1]);
+  for (const [key, host] of locate(world))
+    expect(plan.stdout).toMatch(new RegExp(`${key}.*${host}`));
+});
+
+test("a member that the budget holds back is not said to wait for its volumes", async () => {
+  const world = new VolumeWorld(1);
+  await ctl(world, "cluster update --defaults safe");
+  await ctl(world, `service create --name m --cluster c --replicas 6 ${withData} box`);
+  const output = await ctl(world, "node drain h1 --move-volumes --deadline 30s --wait", 1);
+  expect(output).not.toContain("volumes to be moved");
+  expect(countOn(world, ["h1", "h2", "h3"])).toEqual([0, 2, 2]);
 });

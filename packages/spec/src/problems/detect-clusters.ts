@@ -1,5 +1,6 @@
 // Finds the clusters that would lose their majority with one host, although the swarm has enough hosts to prevent that.
-import type { Node, Task } from "@swarmkit/proto/types";
+
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { listClusters } from "../clusters/members.ts";
 import { breaksMajority, listMembers, type Member } from "../clusters/places.ts";
 import { takesTasks } from "../fitness/index.ts";
@@ -9,6 +10,7 @@ import {
   isTerminal,
   isUpdatePaused,
   isUpdateUnderWay,
+  isWanted,
   meetsConstraints,
   restartCondition,
 } from "../index.ts";
@@ -16,6 +18,15 @@ import { findHomeOf } from "../local-data/directories.ts";
 import { findLeftPath } from "../local-data/left-data.ts";
 import { findMoveGroup, hasOtherData } from "../local-data/move-group.ts";
 import { isMoveOver, moveRecords } from "../local-data/records.ts";
+import {
+  type AffinityRule,
+  affinityPolicy,
+  findZoneAttribute,
+  findZoneLimit,
+  isMatched,
+  type NodeAttribute,
+} from "../placement/index.ts";
+import { readPolicy } from "../policies/policy.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { advise } from "../text/action.ts";
 import { nameSome, nodeName } from "../text/names.ts";
@@ -89,7 +100,11 @@ function planMoves(
 }
 
 /** Whether the node meets the member's constraints, and has room for it. */
-function fits(state: SwarmState, { service, tasks: [task] }: Member, node: Node): boolean {
+function fits(state: SwarmState, member: Member, node: Node): boolean {
+  const {
+    service,
+    tasks: [task],
+  } = member;
   const { placement, resources } = service.spec.task;
   const { platform, resources: capacity } = node.description ?? {};
   const others = state
@@ -108,10 +123,40 @@ function fits(state: SwarmState, { service, tasks: [task] }: Member, node: Node)
   return (
     meetsConstraints(service.spec.task, node) &&
     (platforms.length === 0 || platforms.some((it) => platform && isPlatform(it, platform))) &&
+    obeysRules(state, member, node) &&
     hasRoom("nanoCpus") &&
     hasRoom("memoryBytes") &&
     !others.flatMap(portsOf).some((it) => ports.includes(it)) &&
     others.filter((it) => it.serviceId === service.id).length < (placement?.maxReplicas || Infinity)
+  );
+}
+
+/** Checks the hard affinity rules, in both directions, and the zone limit. */
+function obeysRules(state: SwarmState, { service, slot }: Member, node: Node): boolean {
+  const countNear = (other: Service, attribute: NodeAttribute): number =>
+    state.find("task", { by: "service", serviceId: other.id }).filter((it) => {
+      const host = isWanted(it) && state.get("node", it.nodeId);
+      const isOwn = other.id === service.id && it.slot === slot;
+      return host && !isOwn && attribute(host) === attribute(node);
+    }).length;
+  const rulesOf = ({ spec }: Service) =>
+    readPolicy(affinityPolicy, spec).filter((it) => !it.isSoft);
+  const services = state.find("service", { by: "all" });
+  const isNear = (rule: AffinityRule, owner: Service, other: Service): boolean =>
+    isMatched(rule, owner, other, state) &&
+    countNear(owner === service ? other : owner, rule.attribute) > 0;
+  const holds = (rule: AffinityRule): boolean =>
+    rule.subject === "node"
+      ? rule.matches(rule.attribute(node)) === rule.isEqual
+      : rule.attribute(node) !== "" &&
+        services.some((it) => isNear(rule, service, it)) === rule.isEqual;
+  const [zone, limit] = [findZoneAttribute(service.spec), findZoneLimit(service.spec)];
+  return (
+    rulesOf(service).every(holds) &&
+    !services.some((it) =>
+      rulesOf(it).some((rule) => !rule.isEqual && isNear(rule, it, service)),
+    ) &&
+    (!zone || limit === Infinity || (zone(node) !== "" && countNear(service, zone) < limit))
   );
 }
 

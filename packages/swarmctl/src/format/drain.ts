@@ -12,10 +12,11 @@ export function isOccupying({ serviceId, status }: Task): boolean {
   return serviceId !== "" && !isTerminal(status.state);
 }
 
-/** `tasks` are all tasks of the service. */
+/** `tasks` are all tasks of the service. `staysBehind` is for a cluster member whose volumes no host can take. */
 export function describeWait(
   task: Task,
   { service, tasks, node }: { service: Service | undefined; tasks: readonly Task[]; node: Node },
+  staysBehind = false,
 ): string {
   const name = `${placeName(task, service !== undefined && isGlobal(service.spec))} on ${nodeName(node)}`;
   const refusal = describeRefusedStop(task);
@@ -28,7 +29,7 @@ export function describeWait(
   if (own !== undefined) return `${name} waits for its replacement, which ${describeState(own)}`;
   if (isUpdateUnderWay(service)) return `${name} waits for the service's update`;
   const hasVolumes = isStateful(service.spec) || readOnlyVolumesOf(task.spec).length > 0;
-  if (hasVolumes && readPolicy(moveVolumesPolicy, node.spec)) {
+  if (hasVolumes && !staysBehind && readPolicy(moveVolumesPolicy, node.spec)) {
     return `${name} waits for its volumes to be moved`;
   }
   const [blocker] = starting;

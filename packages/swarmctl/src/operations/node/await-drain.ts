@@ -3,7 +3,7 @@
 import { listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { explainStranded, listStranded } from "@swarmkit/spec/clusters";
+import { clusterOf, explainStranded, listStranded } from "@swarmkit/spec/clusters";
 import { keyOfSlot, listDataOn, tracksSlots } from "@swarmkit/spec/data-model";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import {
@@ -128,7 +128,11 @@ async function check(
     ...unmoved
       .filter((key) => !isAccountedFor(key))
       .map((key) => ({ text: `${key.replace(/\.0$/, "")} waits for its volumes to be moved` })),
-    ...(await describeTasks(context, up, { isAccountedFor, hasFailed: failed.length > 0 })),
+    ...(await describeTasks(context, up, {
+      isAccountedFor,
+      hasFailed: failed.length > 0,
+      unmoved,
+    })),
   ];
   if (lines.length > 0) return { lines };
   const ends = nodes.map((node) =>
@@ -182,7 +186,11 @@ function listRecordedSlots(state: SwarmState, node: Node): readonly string[] {
 async function describeTasks(
   { client }: CommandContext,
   nodes: readonly Node[],
-  options: { readonly isAccountedFor: (key: string) => boolean; readonly hasFailed: boolean },
+  options: {
+    readonly isAccountedFor: (key: string) => boolean;
+    readonly hasFailed: boolean;
+    readonly unmoved: readonly string[];
+  },
 ): Promise<readonly ProgressLine[]> {
   if (nodes.length === 0) return [];
   const listed = await client.call("ListTasks", {
@@ -207,8 +215,9 @@ async function describeTasks(
     // Global tasks and readers of local volumes keep running for the task that could not be moved.
     const stays = service?.spec.global !== undefined || readOnlyVolumesOf(task.spec).length > 0;
     if (node === undefined || (options.hasFailed && stays)) return [];
-    return [
-      { text: describeWait(task, { service, node, tasks: byService.get(task.serviceId) ?? [] }) },
-    ];
+    const facts = { service, node, tasks: byService.get(task.serviceId) ?? [] };
+    const isMember = service !== undefined && clusterOf(service.spec) !== undefined;
+    const staysBehind = isMember && !options.unmoved.includes(keyOfSlot(service, task.slot));
+    return [{ text: describeWait(task, facts, staysBehind) }];
   });
 }

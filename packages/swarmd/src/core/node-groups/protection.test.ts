@@ -94,3 +94,29 @@ test.each([
   };
   expect(ask(fill, (protection) => protection.explainDisruption(node)) !== undefined).toBe(isKept);
 });
+
+test.each([
+  ["only a host with another member", ["n2"], "READY", true],
+  ["a free host", ["n2", "n3"], "READY", false],
+  ["no other host, if the node is lost", ["n2"], "DOWN", false],
+])("a node whose cluster member has %s", (_, others, state, isKept) => {
+  const own = { ...node, meta: {}, status: { state, addr: "", message: "" } };
+  const annotations = { name: "zoo", labels: { "swarmkit.ts.cluster": "zoo" } };
+  const fill = (tx) => {
+    for (const id of others) tx.create("node", aNode({ id, status: { state: "READY" } }));
+    tx.create("service", aService({ id: "s", spec: { annotations, replicated: { replicas: 2 } } }));
+    for (const slot of [1, 2])
+      tx.create(
+        "task",
+        aTask({
+          id: `t${slot}`,
+          serviceId: "s",
+          slot,
+          nodeId: `n${slot}`,
+          desiredState: "RUNNING",
+        }),
+      );
+  };
+  const why = ask(fill, (protection) => protection.explain({ ...newMachine, node: own })?.why);
+  expect(why?.startsWith("has zoo.1") ?? false).toBe(isKept);
+});
