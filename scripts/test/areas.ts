@@ -57,11 +57,11 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/task"),
   ),
   networks: area(
-    `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kernel-checksum nat* overlay-*
+    `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kept-identity kernel-checksum nat* overlay-*
      rented-hosts restarts steady-calls`,
     core("allocator endpoints network"),
     shell("worker/network"),
-    spec("addresses overlay"),
+    spec("addresses clusters overlay"),
     swarmctl("commands/network"),
   ),
   DNS: area(

@@ -182,6 +182,7 @@ describe.runIf(isPossible)(`${title} under --adopt`, () => {
   test("is adopted with all its data, which the stack keeps", async () => {
     await hosts.local.startWorker("two");
     await shell.sh(`docker create --name app-local-1 ${image} true`);
+    const hostname = await shell.sh("docker exec app-db-1 hostname");
     const { status, stderr } = await hosts.local.ctl(...toDeploy("--adopt app"));
     expect(stderr).toContain("Warning: cannot reserve app-local-1, so");
     expect(status).toBe(0);
@@ -197,6 +198,7 @@ describe.runIf(isPossible)(`${title} under --adopt`, () => {
     await hosts.local.mustCtl(...toDeploy("app"));
     await expectData();
     await untilReserved();
+    expect((await hosts.exec("app_db", "hostname")).trim()).toBe(hostname);
   });
 });
 
