@@ -349,8 +349,9 @@ test.each(["", "deploy: {replicas: 2, labels: {swarmkit.ts.update-canary: '1'}}"
   },
 );
 
-test("an update that continues after failures does not wait for a late task", async () => {
-  const service = "deploy: {replicas: 2, update_config: {failure_action: continue}}";
+test("an update that continues after failures passes a late task if its budget allows", async () => {
+  const labels = "labels: {swarmkit.ts.max-unavailable: '2'}";
+  const service = `deploy: {replicas: 2, ${labels}, update_config: {failure_action: continue}}`;
   const { deploy, states, world } = await startSafe({ service });
   await deploy("good-1");
   expect(await deploy("slow-900")).toMatchObject({ exitCode: 7 });

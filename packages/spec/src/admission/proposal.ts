@@ -30,6 +30,7 @@ import { hasMarkedMounts } from "../local-data/kept-mounts.ts";
 import type { ReasonCode } from "../placement/reasons.ts";
 import type { FileReference } from "../pods/file-targets.ts";
 import { isPending } from "../problems/membership.ts";
+import type { BudgetWait } from "../releases/budget-wait.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, groupByEach, type SwarmState, toSwarmState } from "../swarm-state.ts";
 import type { GivenRemedy } from "../text/action.ts";
@@ -73,6 +74,8 @@ export interface AdmissionFacts {
   readonly skipsWarnings?: boolean;
   /** The effect on tasks, which takes too long to compute for every write. */
   readonly tasks?: readonly PlannedTask[] | undefined;
+  /** The updates that would be left waiting for their availability budgets, by service name. Only a plan knows them. */
+  readonly budgetWaits?: ReadonlyMap<string, BudgetWait> | undefined;
   /** The scheduler's judgment, which only a leader has. */
   readonly findObstacles?: FindObstacles | undefined;
 }

@@ -13,6 +13,7 @@ import { readPolicy } from "../policies/policy.ts";
 import { canaryPolicy } from "../policies/release-policies.ts";
 import { adviseOnPause, hasUpdateFailed } from "../problems/explain-update.ts";
 import { adviseWayBack, chooseWayBack, listServices, nameDowngrade } from "../problems/way-back.ts";
+import { adviseOnBudgetWait, describeBudgetWait } from "../releases/budget-wait.ts";
 import { compareImages } from "../releases/downgrades.ts";
 import { findHoldReason } from "../releases/holds.ts";
 import { isUpdateHeld, readRevisionSpec, revisionRecords } from "../releases/revisions.ts";
@@ -297,4 +298,11 @@ function hasCanary(spec: ServiceSpec): boolean {
 function sharesNetwork(left: ServiceSpec, right: ServiceSpec): boolean {
   const targets = new Set(wantedNetworks(left.task, left).map(({ target }) => target));
   return wantedNetworks(right.task, right).some(({ target }) => targets.has(target));
+}
+
+export function findWaitingUpdate({ name }: ProposedService, { facts }: Proposal): Objections {
+  const wait = facts.budgetWaits?.get(name);
+  if (wait === undefined) return undefined;
+  const reason = `the update of ${name} would wait: ${describeBudgetWait(wait)}`;
+  return { reason, remedy: adviseOnBudgetWait(wait) };
 }

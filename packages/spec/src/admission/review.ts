@@ -22,7 +22,8 @@ const allRules = Object.entries(admissionRules);
 const stepRules: typeof allRules = allRules.flatMap(([code, rule]) => {
   if (code === "second-writer")
     return [[code, { ...rule, service: findOtherStacks, stack: () => [] }]];
-  return rule.refuses === "always" ? [[code, rule]] : [];
+  // Only a plan knows of a wait, so no earlier review has reported it.
+  return rule.refuses === "always" || code === "update-waits" ? [[code, rule]] : [];
 });
 
 export function reviewChanges(

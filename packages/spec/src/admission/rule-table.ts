@@ -33,6 +33,7 @@ import {
   findPartialRelease,
   findRemovalBeforeHook,
   findUnreleasedRevision,
+  findWaitingUpdate,
 } from "./release-rules.ts";
 import { findClosedRoutes } from "./route-ports.ts";
 import {
@@ -262,6 +263,10 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A stack's rollback gives data to an earlier image than the one that has run on it",
     refuses: "risks",
     service: findDowngrade,
+  },
+  "update-waits": {
+    summary: "A dry run finds that an update would wait, because too many replicas are down",
+    service: findWaitingUpdate,
   },
   "unusable-backup": {
     summary: "Backups are scheduled, but will not run or cannot be restored",

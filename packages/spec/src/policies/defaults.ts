@@ -109,6 +109,11 @@ export const safeUpdatesRow: DefaultsRow<boolean> = {
       docker: "An update stops the old task first",
     },
     {
+      safe: "An update replaces the replicas that are down first, and waits instead of stopping more than --max-unavailable",
+      docker:
+        "An update stops the next replica however many are down, unless the service sets --max-unavailable or --cluster",
+    },
+    {
       safe: "A failed update rolls back, or pauses if the service has data",
       docker: "A failed update pauses",
     },

@@ -17,7 +17,7 @@ import { type Route, routesType } from "./routes-type.ts";
 import { formatShare, parseShare, type Share } from "./share-type.ts";
 import { booleanType, durationOrNever } from "./types.ts";
 
-/** A number of replicas, or a percentage of them. `auto` is the update parallelism. */
+/** A number of replicas, or a percentage of them. `auto` is the update parallelism, or 1 in a cluster. */
 export type Budget = Share | "auto";
 
 const budgetType: PolicyType<Budget> = {
@@ -64,7 +64,7 @@ export const maxUnavailablePolicy: Policy<Budget> = definePolicy<Budget>({
   name: "max-unavailable",
   title: "Max Unavailable",
   summary:
-    "replicas that drains and moves may disrupt at once (default auto: the update parallelism)",
+    "replicas that may be down during updates, drains and moves (default auto: the update parallelism, or 1 in a cluster)",
   type: budgetType,
   default: "auto",
   modes: ["replicated"],

@@ -13,7 +13,14 @@ import {
   meetsConstraints,
   shortenImageName,
 } from "../index.ts";
-import { findHoldReason, isCronJob } from "../releases/index.ts";
+import {
+  adviseOnBudgetWait,
+  describeBudgetWait,
+  findBudgetWait,
+  findHoldReason,
+  isCronJob,
+  isLastingWait,
+} from "../releases/index.ts";
 import { stackOf } from "../stack/labels.ts";
 import { advise } from "../text/action.ts";
 import { newestFirst, toMs } from "../text/time.ts";
@@ -43,7 +50,7 @@ import { chooseWayBack } from "./way-back.ts";
 /** An ordinary start or replacement is not listed as an outage unless it takes this long. */
 const startMsMax = 30_000;
 
-type Code = TaskCode | "service-down" | "update-failed" | "update-paused";
+type Code = TaskCode | "service-down" | "update-failed" | "update-paused" | "update-waiting";
 
 interface Incident extends Assessment {
   readonly service: Service;
@@ -68,7 +75,7 @@ export function detectService(
   const cause = worst
     ? explainSlot(service, worst, counts, facts)
     : explainService(service, assessment, facts, slots);
-  const release = explainRelease(service, facts);
+  const release = explainRelease(service, facts) ?? explainBudgetWait(service, facts);
   const isOfRelease =
     release?.code === "update-failed" && isExplainedBy(release, service, assessment);
   const incident = { ...assessment, service, facts, slots, cause, release, isOfRelease };
@@ -212,7 +219,8 @@ function withEffect(
     return `${serving} of ${counts.desired} replicas of ${name} ${serving === 1 ? "is" : "are"} serving: ${clause}`;
   const previous =
     service.updateStatus?.state === "PAUSED" ? servingOutdated : serving - servingOutdated;
-  if (!isRelease || previous !== serving) return `${name} is serving, but ${clause}`;
+  if (!isRelease || previous !== serving || findBudgetWait(service))
+    return `${name} is serving, but ${clause}`;
   const tasks = slots.flatMap(({ siblings }) => siblings);
   return `The previous version of ${name} is ${hasSurvivor(service, tasks) ? "still serving" : "serving again"}: ${clause}`;
 }
@@ -248,6 +256,17 @@ function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<C
     taskId: (hasFailed ? failed?.id : undefined) ?? "",
     changedAt: toMs(service.meta.updatedAt),
   };
+}
+
+/** The members of a cluster take turns in every update, which is no problem unless a turn takes long. */
+function explainBudgetWait(service: Service, { nowMs }: SwarmFacts): Cause<Code> | undefined {
+  const wait = findBudgetWait(service);
+  const changedAt = toMs(service.meta.updatedAt);
+  if (wait === undefined || (!isLastingWait(wait) && nowMs - changedAt < startMsMax))
+    return undefined;
+  const reasons = [{ why: describeBudgetWait(wait), remedy: adviseOnBudgetWait(wait) }];
+  const title = `its update is waiting for ${wait.replica}`;
+  return { code: "update-waiting", severity: "warning", title, reasons, changedAt };
 }
 
 /** A rollback does not help a task of the other version, or one that has lost its place since the update failed. */

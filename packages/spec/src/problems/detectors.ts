@@ -91,6 +91,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "autoscale-blocked": "An autoscaled service is at its limit or lacks metrics.",
     "update-failed": "A failure has paused or rolled back the latest update.",
     "update-paused": "An update is waiting to be promoted or resumed.",
+    "update-waiting": "An update cannot stop another replica, because too many are down.",
   }),
   row("swarm", detectCrowdedClusters, {
     "cluster-on-one-host":

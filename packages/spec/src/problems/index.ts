@@ -44,7 +44,7 @@ export {
   type TaskExplanation,
   type TaskFacts,
 } from "./explain-task.ts";
-export { adviseOnPause, isPausedByFailure } from "./explain-update.ts";
+export { adviseOnPause, hasUpdateFailed, isPausedByFailure } from "./explain-update.ts";
 export { isPending, membershipOf } from "./membership.ts";
 export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
 export { explainUnmoved } from "./node-problem.ts";

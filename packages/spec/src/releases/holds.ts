@@ -102,5 +102,5 @@ export function awaitsHook(service: Service): boolean {
 export function hasCanaries(service: Service): boolean {
   const [reason, message] = [findHoldReason(service), service.updateStatus?.message];
   if (reason === "promotion" || reason === "canary-failed") return true;
-  return message === updatingCanaries || message === pausedAtCanaries;
+  return message?.startsWith(updatingCanaries) || message === pausedAtCanaries;
 }

@@ -18,6 +18,9 @@ export const wireTexts = {
   ) as WireText,
   startFailed: define("^starting container failed") as WireText,
   awaitsDependency: define("^update waits for the update of {}") as WireText,
+  awaitsReplica: define(
+    "^{}; waiting for replica {}, which {} (--max-unavailable {} on {} would not wait)",
+  ) as WireText,
   startOverdue: define("it did not pass its health check in time") as WireText,
   /** A container or a process. */
   unhealthy: define("unhealthy {}") as WireText,
@@ -95,6 +98,21 @@ export const wireTexts = {
   parseFailedMember(err: string): string | undefined {
     return /\b(?:sidecar|step) ([\w.-]+): /.exec(err)?.[1];
   },
+} as const;
+
+/** Why a replica is unavailable, in `awaitsReplica`. The causes that last longest come first. */
+export const downReasons = {
+  lostNode: define("^is on {}, which is down") as WireText,
+  lostData: define("^waits for node {}") as WireText,
+  stopped: define("^has stopped, and will not be restarted") as WireText,
+  unhealthy: define("^is unhealthy") as WireText,
+  failing: define("^keeps failing") as WireText,
+  pending: define("^cannot start: {}") as WireText,
+  silentNode: define("^is on {}, which is not connected") as WireText,
+  moving: define("^is being moved") as WireText,
+  replaced: define("^is being replaced") as WireText,
+  starting: define("^is starting") as WireText,
+  unproved: define("^has only just started") as WireText,
 } as const;
 
 export function formatFinding({ reason, remedy }: Pick<Finding, "reason" | "remedy">): string {

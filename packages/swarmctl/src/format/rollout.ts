@@ -11,7 +11,12 @@ import {
   type TasksByPlace,
   type WayBack,
 } from "@swarmkit/spec/problems";
-import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
+import {
+  findBudgetWait,
+  findHoldReason,
+  findHookObstacle,
+  promoteAfterPolicy,
+} from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 import { describeTaskProblem } from "./task-event.ts";
@@ -34,13 +39,16 @@ export function formatCounts(service: Service, counts: Counts): string {
   return `${toPrintable(spec.annotations.name)}: ${ready}/${wanted} tasks ${verb}`;
 }
 
-/** Says what a held update is waiting for. Undefined if it is not waiting. `stack` is set during its deployment. */
+/** Says what an update is waiting for. Undefined if it is not waiting. `stack` is set during its deployment. */
 export function describeWaiting(
   service: Service,
   wayBack: WayBack,
   stack?: string,
 ): string | undefined {
   const name = toPrintable(service.spec.annotations.name);
+  const wait = findBudgetWait(service);
+  if (wait !== undefined)
+    return toPrintable(`${name}: waiting for ${wait.replica}, which ${wait.why}`);
   const reason = findHoldReason(service);
   if (reason === "hook") {
     const obstacle = findHookObstacle(service.updateStatus?.message ?? "");

@@ -128,7 +128,7 @@ async function check(
     ...unmoved
       .filter((key) => !isAccountedFor(key))
       .map((key) => ({ text: `${key.replace(/\.0$/, "")} waits for its volumes to be moved` })),
-    ...(await describeTasks(context, up, {
+    ...(await describeTasks(context, up, all, {
       isAccountedFor,
       hasFailed: failed.length > 0,
       unmoved,
@@ -186,6 +186,7 @@ function listRecordedSlots(state: SwarmState, node: Node): readonly string[] {
 async function describeTasks(
   { client }: CommandContext,
   nodes: readonly Node[],
+  all: readonly Node[],
   options: {
     readonly isAccountedFor: (key: string) => boolean;
     readonly hasFailed: boolean;
@@ -203,21 +204,28 @@ async function describeTasks(
       !options.isAccountedFor(`${task.serviceAnnotations.name}.${task.slot}`),
   );
   if (remaining.length === 0) return [];
-  const serviceIds = [...new Set(remaining.map(({ serviceId }) => serviceId))];
-  const [{ tasks }, { services }] = await Promise.all([
-    client.call("ListTasks", { filters: { serviceIds } }),
-    client.call("ListServices", { filters: { idPrefixes: serviceIds } }),
-  ]);
-  const byService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
+  const idPrefixes = [...new Set(remaining.map(({ serviceId }) => serviceId))];
+  const own = await client.call("ListServices", { filters: { idPrefixes } });
+  const hasMembers = own.services.some(({ spec }) => clusterOf(spec) !== undefined);
+  const { services } = hasMembers ? await client.call("ListServices", {}) : own;
+  const clusters = new Map(services.map(({ id, spec }) => [id, clusterOf(spec)]));
+  const budgetOf = (id: string): string => clusters.get(id) ?? id;
+  const budgets = new Set(idPrefixes.map(budgetOf));
+  const serviceIds = [...new Set([...idPrefixes, ...clusters.keys()])].filter((id) =>
+    budgets.has(budgetOf(id)),
+  );
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds } });
+  const byBudget = Map.groupBy(tasks, ({ serviceId }) => budgetOf(serviceId));
+  const downNodes = all.filter(({ status }) => status.state === "DOWN");
   return remaining.flatMap((task) => {
     const service = services.find(({ id }) => id === task.serviceId);
     const node = nodes.find(({ id }) => id === task.nodeId);
     // Global tasks and readers of local volumes keep running for the task that could not be moved.
     const stays = service?.spec.global !== undefined || readOnlyVolumesOf(task.spec).length > 0;
     if (node === undefined || (options.hasFailed && stays)) return [];
-    const facts = { service, node, tasks: byService.get(task.serviceId) ?? [] };
     const isMember = service !== undefined && clusterOf(service.spec) !== undefined;
     const staysBehind = isMember && !options.unmoved.includes(keyOfSlot(service, task.slot));
-    return [{ text: describeWait(task, facts, staysBehind) }];
+    const tasks = byBudget.get(budgetOf(task.serviceId)) ?? [];
+    return [{ text: describeWait(task, { service, node, downNodes, tasks, staysBehind }) }];
   });
 }

@@ -11,6 +11,7 @@ import {
   findHoldReason,
   type HoldReason,
   promoteAfterPolicy,
+  withBudgetWait,
 } from "@swarmkit/spec/releases";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { Instances } from "./count-instances.ts";
@@ -22,6 +23,8 @@ export type Verdict =
   /** Also when the canaries are running and only the user can promote them, or only the stack's deployment can go on. */
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
+  /** The update goes on by itself, but only when a replica returns that is unlikely to. */
+  | (Cause & { readonly kind: "waiting"; readonly remedy: string })
   | { readonly kind: "stop-refused" | "database-unmounted"; readonly task: Task }
   | (Cause & { readonly kind: "paused"; readonly hold?: HoldReason })
   | (Cause & {
@@ -123,7 +126,8 @@ function hasAllTasks(view: ServiceView, { spec }: Service): boolean {
 }
 
 /** Returns the cause in the manager's message about a failed update, with the error of the task that it blames. */
-export function explain(view: ServiceView, message: string): Cause {
+export function explain(view: ServiceView, status: string): Cause {
+  const message = withBudgetWait(status, undefined);
   const task = view.findTask(wireTexts.parseFailedTask(message) ?? "");
   const [id, reason] = wireTexts.parseUpdateFailure(message) ?? [];
   const err = task?.status.err ?? "";

@@ -22,7 +22,7 @@ export function toOutcome({ progress: { verdict }, view }: WatchedService): Outc
   const service = view?.service;
   if (service === undefined) return "removed";
   if (verdict.kind === "rolled-back") return "rolled back";
-  if (verdict.kind === "under-way")
+  if (verdict.kind === "under-way" || verdict.kind === "waiting")
     return service.updateStatus?.state === "ROLLBACK_STARTED"
       ? "still rolling back"
       : "still updating";

@@ -1,5 +1,5 @@
 // Ends a wait for a task that can run only on a node that is down or unfit, that awaits a choice of its data, or that stays
-// unrouted or in overtime, because no manager will replace it.
+// unrouted or in overtime, because no manager will replace it. The same goes for an update that waits for such a task.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { fromDuration, isCurrent, isGlobal, isUpdateUnderWay } from "@swarmkit/spec";
@@ -20,7 +20,13 @@ import {
   explainFault,
   placeName,
 } from "@swarmkit/spec/problems";
-import { findHoldReason } from "@swarmkit/spec/releases";
+import {
+  adviseOnBudgetWait,
+  describeBudgetWait,
+  findBudgetWait,
+  findHoldReason,
+  isLastingWait,
+} from "@swarmkit/spec/releases";
 import { nodeName, serviceName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
@@ -31,7 +37,7 @@ const graceMs = 30_000;
 const healthIntervalMs = 30_000;
 
 export class StrandedTasks {
-  /** When the wait ends, by task ID. The empty ID stands for a global service. */
+  /** When the wait ends, by task ID or by the name of an awaited replica. The empty ID stands for a global service. */
   #deadlines: ReadonlyMap<string, number> = new Map();
   /** The tasks whose health check may have failed because of another service, and so gets another interval after it. */
   readonly #excused = new Set<string>();
@@ -62,6 +68,22 @@ export class StrandedTasks {
       return verdict;
     const isByNode = isGlobal(service.spec);
     let checkAtMs = verdict.checkAtMs ?? Infinity;
+    const wait = findBudgetWait(service);
+    const waiting =
+      wait &&
+      ({
+        kind: "waiting",
+        why: describeBudgetWait(wait),
+        remedy: adviseOnBudgetWait(wait),
+      } as const);
+    if (waiting && isLastingWait(wait) && !awaitsOthers) {
+      const { replica } = wait;
+      const deadlineMs = known.get(replica) ?? nowMs + findReplacementDelayMs(service) + graceMs;
+      if (nowMs >= deadlineMs) return waiting;
+      deadlines.set(replica, deadlineMs);
+      this.obstacle = `the update of ${serviceName(service)} waits: ${waiting.why}`;
+      checkAtMs = Math.min(checkAtMs, deadlineMs);
+    }
     for (const task of view.tasks.filter(isCurrent)) {
       const volume = readAwaitedVolume(task);
       const remedy = volume && explainAwaitedVolume(task, volume).remedy;
@@ -76,18 +98,20 @@ export class StrandedTasks {
         if (isUnhealthy) this.#excused.add(task.id);
         continue;
       }
-      const delayMs = obstacle ? findReplacementDelayMs(task, service) : findCheckIntervalMs(task);
+      const delayMs = obstacle ? findReplacementDelayMs(service, task) : findCheckIntervalMs(task);
       const deadlineMs = known.get(task.id) ?? nowMs + delayMs + graceMs;
       const health = isLate ? "has never passed its health check" : "stays unhealthy";
       const why = `${placeName(task, isByNode)} ${obstacle ?? `${health} (${task.status.err})`}`;
       const hasHadTime = isLate && !obstacle && !this.#excused.has(task.id);
       if (nowMs >= deadlineMs || awaitsChoice(task) || hasHadTime)
-        return {
-          kind: obstacle ? "stranded" : "unhealthy",
-          why,
-          ...(remedy && { remedy }),
-          ...(!obstacle && { task }),
-        };
+        return waiting && !remedy
+          ? waiting
+          : {
+              kind: obstacle ? "stranded" : "unhealthy",
+              why,
+              ...(remedy && { remedy }),
+              ...(!obstacle && { task }),
+            };
       deadlines.set(task.id, deadlineMs);
       if (obstacle) this.obstacle ??= why;
       checkAtMs = Math.min(checkAtMs, deadlineMs);
@@ -97,9 +121,9 @@ export class StrandedTasks {
 }
 
 /** `--replace-after` keeps a task on its node for a limited time, so waiting still leads to a result. */
-function findReplacementDelayMs({ nodeId }: Task, { spec }: Service): number {
+function findReplacementDelayMs({ spec }: Service, task?: Task): number {
   const delayMs = replaceAfterMs(spec);
-  return nodeId !== "" && Number.isFinite(delayMs) ? delayMs : 0;
+  return task?.nodeId !== "" && Number.isFinite(delayMs) ? delayMs : 0;
 }
 
 function findCheckIntervalMs({ spec }: Task): number {

@@ -4,6 +4,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isUpdateUnderWay } from "@swarmkit/spec";
 import { isInOvertime } from "@swarmkit/spec/health";
 import type { WayBack } from "@swarmkit/spec/problems";
+import { findBudgetWait, isLastingWait } from "@swarmkit/spec/releases";
 import { type CrashLimit, CrashWatch } from "./crash-watch.ts";
 import type { Verdict } from "./judge.ts";
 import { type Progress, Rollout, type RolloutOptions } from "./rollout.ts";
@@ -65,6 +66,8 @@ export class WatchedService {
     if (this.isStarting) return true;
     const service = this.view?.service;
     if (service === undefined || !isUpdateUnderWay(service)) return false;
+    const wait = findBudgetWait(service);
+    if (wait !== undefined && isLastingWait(wait)) return false;
     return !this.#progress.instances?.pending.some(({ status }) => status.state === "PENDING");
   }
 

@@ -13,7 +13,12 @@ import {
   type WayBack,
 } from "@swarmkit/spec/problems";
 import { annotateRollback, findHookTask } from "@swarmkit/spec/release-history";
-import { findHookObstacle } from "@swarmkit/spec/releases";
+import {
+  adviseOnBudgetWait,
+  describeBudgetWait,
+  findBudgetWait,
+  findHookObstacle,
+} from "@swarmkit/spec/releases";
 import type { Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
@@ -26,6 +31,8 @@ import { hasHookFailed, type Verdict } from "../rollout/judge.ts";
 import { toRefusedStopError, toUnmountedError } from "../rollout/stopping-tasks.ts";
 import { loadWayBack } from "./load-way-back.ts";
 import type { WatchFailure } from "./services-watch.ts";
+
+const removedWhy = "another client removed it while this command was waiting";
 
 interface Advice {
   /** How the user can change the service. */
@@ -93,21 +100,19 @@ export function endOf(
   const subject = `service ${name}${effect && ("why" in verdict || (isBlocked && verdict.kind === "under-way")) ? ` ${effect}, and` : ""}`;
   const orBack = (remedy: string): string =>
     [remedy, describeWayBack(advice)?.remedy ?? []].flat().join(", or ");
-  const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   const setting = lastCrash && suggestSetting(lastCrash);
   const advise = (remedy: string): string => addKnownCause(remedy, verdict, advice);
   const error = (kind: ErrorKind, outcome: string, why: string, remedy: string): CliError =>
     new CliError(kind, { what: `${subject} ${outcome}`, why, remedy: advise(remedy) });
   switch (verdict.kind) {
     case "under-way": {
-      const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
-      const explain = `run 'swarmctl task why ${name}' to see what it is waiting for`;
-      return error("timeout", "has not converged", why, isBlocked ? explain : see);
+      const { why, remedy } = explainTimeout(name, timeoutMs, advice.service, isBlocked);
+      return error("timeout", "has not converged", why, remedy);
     }
-    case "removed": {
-      const why = "another client removed it while this command was waiting";
-      return error("conflict", "was removed", why, "create it again if you still need it");
-    }
+    case "waiting":
+      return error("not-converged", "its update is waiting", verdict.why, verdict.remedy);
+    case "removed":
+      return error("conflict", "was removed", removedWhy, "create it again if you still need it");
     case "paused": {
       const what = effect
         ? `${subject} its update is paused`
@@ -127,7 +132,11 @@ export function endOf(
       return toUnmountedError(verdict.task);
     case "failed": {
       const what = `service ${name} ${effect ?? "failed"}`;
-      return new CliError("not-converged", { what, why: verdict.why, remedy: advise(orBack(see)) });
+      return new CliError("not-converged", {
+        what,
+        why: verdict.why,
+        remedy: advise(orBack(seeTasks(name))),
+      });
     }
     case "stranded": {
       const remedy = `the task starts when its node is back; run 'swarmctl task why ${name}' for other options`;
@@ -164,6 +173,23 @@ export function endOf(
       );
     }
   }
+}
+
+function explainTimeout(
+  name: string,
+  timeoutMs: number | undefined,
+  service: Service | undefined,
+  isBlocked: boolean,
+): { readonly why: string; readonly remedy: string } {
+  const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
+  const wait = service && findBudgetWait(service);
+  if (wait) return { why: `${why}; ${describeBudgetWait(wait)}`, remedy: adviseOnBudgetWait(wait) };
+  const explain = `run 'swarmctl task why ${name}' to see what it is waiting for`;
+  return { why, remedy: isBlocked ? explain : seeTasks(name) };
+}
+
+function seeTasks(name: string): string {
+  return `run 'swarmctl service ps ${name}' to see its tasks`;
 }
 
 /** Whether the task that has ended the wait may still pass its health check. */

@@ -16,7 +16,7 @@ import { listRecordsOn } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { findStickyUser, hasAwaitedTask } from "../control/down-nodes.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { budgetOf, startsFirst } from "../orchestrator/local-data/budget.ts";
+import { budgetOf, startsFirst } from "../orchestrator/budget.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";

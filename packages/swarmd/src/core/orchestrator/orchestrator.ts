@@ -98,6 +98,7 @@ export class Orchestrator implements Component {
       else if (event.table === "task") this.#handleTask(event, store, now);
       else if (event.table === "node") this.#handleNode(event, store);
     }
+    this.#updates.wake(now);
     this.#act(store, now);
   }
 

@@ -2,6 +2,7 @@
 import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
 import { type AdmissionFacts, findProposedHome, reviewInSteps } from "@swarmkit/spec/admission";
 import { homeRecords } from "@swarmkit/spec/directories";
+import { type BudgetWait, findBudgetWait } from "@swarmkit/spec/releases";
 import { keyOf } from "@swarmkit/spec/swarm-state";
 import { applyChange } from "../control/check-change.ts";
 import type { ControlContext } from "../control/context.ts";
@@ -29,8 +30,21 @@ export function* computePlan(
   const rebalancedIds = steps.flatMap(({ change }) => change.rebalance?.serviceIds ?? []);
   const plan = yield* planner.describe(!progress.done, rebalancedIds);
   const changes = steps.map(({ change }) => change);
-  const findings = yield* reviewInSteps(before, changes, { ...facts, tasks: plan.tasks });
+  const budgetWaits = progress.done ? listBudgetWaits(planner) : undefined;
+  const findings = yield* reviewInSteps(before, changes, {
+    ...facts,
+    tasks: plan.tasks,
+    budgetWaits,
+  });
   return succeed({ ...plan, findings, isReviewed: true });
+}
+
+function listBudgetWaits({ view }: Planner): ReadonlyMap<string, BudgetWait> {
+  const waits = view.find("service", { by: "all" }).flatMap((service) => {
+    const wait = findBudgetWait(service);
+    return wait === undefined ? [] : [[service.spec.annotations.name, wait] as const];
+  });
+  return new Map(waits);
 }
 
 function* simulate(

@@ -1,23 +1,29 @@
 // One pass over a drained node: moves as many tasks as their services' budgets allow. Jobs may finish, and global
-// tasks stop last. After the deadline, everything stops at once, except tasks that wait for their volumes to move.
+// tasks stop last. After the deadline, everything stops at once, except tasks that wait for their volumes to move
+// and, by default, the members of a cluster.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
-import { listStranded } from "@swarmkit/spec/clusters";
+import { clusterOf, listStranded } from "@swarmkit/spec/clusters";
 import { tracksSlots } from "@swarmkit/spec/data-model";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { listVersions } from "@swarmkit/spec/in-force";
-import { drainRecords, moveMarkerOf } from "@swarmkit/spec/local-data";
-import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { drainRecords } from "@swarmkit/spec/local-data";
+import {
+  drainDeadlinePolicy,
+  isPolicySet,
+  moveVolumesPolicy,
+  readPolicy,
+} from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";
+import { Budget, startsFirst } from "../budget.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isNodeLost, isServing } from "../task-health.ts";
-import { findHeadroom, startsFirst } from "./budget.ts";
 import { moveNextVolumes, stays } from "./drain-volumes.ts";
 
 const listedSlotsMax = 1000;
@@ -39,21 +45,12 @@ export interface DrainWait {
 
 export function drainNode(pass: DrainPass): DrainWait {
   const members = listStranded(pass.store, pass.node.id);
-  for (const { service, tasks } of members) stopWithoutReplacement(pass, service, tasks);
   const { serviceIds, until } = moveTasks(
     pass,
     members.map(({ key }) => key),
   );
   const peerIds = members.flatMap(({ peers }) => peers.map(({ id }) => id));
   return { serviceIds: [...serviceIds, ...peerIds], until, awaitsHost: members.length > 0 };
-}
-
-/** A member's replacement that was to start first finds no host. It counts against the budget already. */
-function stopWithoutReplacement(pass: DrainPass, service: Service, tasks: readonly Task[]): void {
-  const old = tasks.find(({ nodeId }) => nodeId === pass.node.id);
-  const isRefused = tasks.some((it) => it.nodeId === "" && moveMarkerOf(it) === "start-first");
-  if (old && isRefused && findHeadroom(pass.store, service, pass.now).stops >= 0)
-    stopFirst(pass, service, old);
 }
 
 function moveTasks(pass: DrainPass, stranded: readonly string[]): DrainWait {
@@ -91,14 +88,17 @@ function moveTasks(pass: DrainPass, stranded: readonly string[]): DrainWait {
       listVersions(store, service).some(({ spec }) => tracksSlots(store, spec))
     )
       return undefined;
-    if (isUrgent || isOverdue || hasOnlyGlobal)
+    // Only a deadline that the user has chosen may cost a cluster its majority.
+    const isExempt =
+      clusterOf(service.spec) !== undefined && !isPolicySet(drainDeadlinePolicy, node.spec);
+    if (isUrgent || (isOverdue && !isExempt) || hasOnlyGlobal)
       for (const task of tasks) stopFirst(pass, service, task);
     else if (service.spec.replicated !== undefined) return moveWithinBudget(pass, service, tasks);
     return undefined;
   });
   return {
     serviceIds: [...byService.keys(), ...movedIds],
-    until: isOverdue ? undefined : earliest([deadline, ...times]),
+    until: earliest(isOverdue ? times : [deadline, ...times]),
   };
 }
 
@@ -141,7 +141,7 @@ function moveWithinBudget(
   for (const task of running.filter(isUnrouted)) stopFirst(pass, service, task);
   const movable = running.filter((task) => !isUnrouted(task));
   if (movable.length === 0) return undefined;
-  const { stops, starts, changesAt } = findHeadroom(store, service, now);
+  const { stops, starts, changesAt } = new Budget(store, service, now);
   let begun = 0;
   for (const task of movable.toSorted((left, right) => left.slot - right.slot)) {
     const isStartFirst = startsFirst(store, service, task) && restarts.shouldRestart(task, service);

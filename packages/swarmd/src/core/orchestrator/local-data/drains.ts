@@ -10,6 +10,7 @@ import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
 import { listRecords, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import { listSharerIds } from "../budget.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isServing } from "../task-health.ts";
@@ -46,7 +47,6 @@ export class Drains {
       if (event.kind !== "remove" && spec.availability === "DRAIN") this.#deadlines.set(id, now);
       else if (this.#awaited.delete(id)) this.#ended.add(id);
       for (const nodeId of this.#awaitingHost) this.#deadlines.set(nodeId, now);
-      return;
     }
     for (const [nodeId, serviceIds] of this.#awaited) {
       if (concerns(event, nodeId, serviceIds)) this.#deadlines.set(nodeId, now);
@@ -66,7 +66,7 @@ export class Drains {
         node,
         now,
       });
-      this.#awaited.set(nodeId, new Set(serviceIds));
+      this.#awaited.set(nodeId, new Set(listSharerIds(store, serviceIds)));
       if (awaitsHost) this.#awaitingHost.add(nodeId);
       if (until !== undefined) this.#deadlines.set(nodeId, until);
     }
@@ -78,6 +78,8 @@ export class Drains {
 }
 
 function concerns(event: StoreEvent, nodeId: string, serviceIds: ReadonlySet<string>): boolean {
+  if (event.table === "node")
+    return event.kind === "update" && event.old.status.state !== event.object.status.state;
   if (event.table === "service") return serviceIds.has(event.object.id);
   if (event.table === "resource")
     return [copyRecords, ...holderKinds].some(({ kind }) => kind === event.object.kind);

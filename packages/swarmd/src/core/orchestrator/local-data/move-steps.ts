@@ -16,10 +16,10 @@ import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { creationTime } from "../../model/task-time.ts";
 import { recordDataNode } from "../../records/slot-data.ts";
 import type { WriteTransaction } from "../../store/types.ts";
+import { Budget, startsFirst } from "../budget.ts";
 import { isNodeLost, mayRun, takesTraffic } from "../task-health.ts";
 import { mustWrite, setDesiredState } from "../writes.ts";
 import { beginMove, createIncoming } from "./begin-move.ts";
-import { findHeadroom, startsFirst } from "./budget.ts";
 import { checkProgress, copiesVolumes } from "./check-move.ts";
 import { blame, listMembers, type Member, type MoveWorld } from "./move-members.ts";
 import { chooseTargetCopies, recordMovedCopies } from "./move-records.ts";
@@ -115,7 +115,7 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
     if (serving === undefined) continue;
     const hasData = copiesVolumes(move) || tracksSlots(transaction, service.spec);
     const isStartFirst = !hasData && startsFirst(transaction, service, serving);
-    const { starts, stops, changesAt } = findHeadroom(transaction, service, now);
+    const { starts, stops, changesAt } = new Budget(transaction, service, now);
     if ((isStartFirst ? starts : stops) <= 0) return { waitsUntil: changesAt };
     if (isStartFirst) return release(world, move, members);
   }

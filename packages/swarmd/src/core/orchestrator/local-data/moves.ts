@@ -23,6 +23,7 @@ import {
   removeRecord,
 } from "../../records/records.ts";
 import type { Batch, StoreEvent, WriteTransaction } from "../../store/types.ts";
+import { listSharerIds } from "../budget.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { type MoveStep, stepMove, withdraw } from "./move-steps.ts";
 
@@ -110,7 +111,11 @@ export class Moves {
       return;
     }
     const tasks = listMoveTaskIds(move).flatMap((id) => transaction.get("task", id) ?? []);
-    this.#active.set(key, [move.serviceId, move.sourceId, ...tasks.map((it) => it.serviceId)]);
+    const sharerIds = listSharerIds(transaction, [
+      move.serviceId,
+      ...tasks.map((it) => it.serviceId),
+    ]);
+    this.#active.set(key, [move.sourceId, ...sharerIds]);
     const service = findServiceOf(transaction, move);
     const isValid = service && keyOfSlot(service, move.slot).toLowerCase() === key.toLowerCase();
     const phase = move.phase === "starting" ? "done" : "failed";

@@ -30,12 +30,14 @@ import { changesReplaceAfter } from "../../records/slot-data.ts";
 import { slotLeases } from "../../records/slot-leases.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { availabilityFor } from "../availability.ts";
+import { Budget, recheckMs } from "../budget.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { listWithdrawn } from "../held-versions.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
-import { isDone, isNodeLost, needsRestart } from "../task-health.ts";
+import { isDone, isNodeLost, needsRestart, takesTraffic } from "../task-health.ts";
 import { requireProof } from "../update/proofs.ts";
+import { planUpdate } from "../update/update-plan.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
 import { planBackOff } from "./back-off.ts";
 import { type DelayedStart, DelayedStarts } from "./delayed-starts.ts";
@@ -53,6 +55,9 @@ export class RestartSupervisor {
   readonly #dependents = new WaitingDependents();
   /** When the node of a started task returned after a loss, by task ID, until the task is shut down. */
   readonly #returnedAt = new Map<string, Millis>();
+
+  /** The starts whose predecessors the availability budget keeps running, by task ID. Any change may release them. */
+  readonly #overBudget = new Map<string, DelayedStart>();
 
   constructor(options: { readonly newTaskId: IdSource }) {
     this.newTaskId = options.newTaskId;
@@ -198,6 +203,9 @@ export class RestartSupervisor {
     if (event.table === "task") this.#observeReinstatement(event, store);
     else if (event.table === "node" && hasReturned(event))
       this.#noteReturn(event.object.id, store, now);
+    for (const start of this.#overBudget.values())
+      this.#starts.add({ ...start, delayMs: recheckMs }, now);
+    this.#overBudget.clear();
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
       this.#observeTask(event.object, store, now);
@@ -277,7 +285,27 @@ export class RestartSupervisor {
     );
   }
 
-  #start(transaction: WriteTransaction, { instance, taskId }: DelayedStart, now: Millis): void {
+  /** Other replicas may have gone down while the task was pulling its image. */
+  #awaitsBudget(
+    view: ReadView,
+    service: Service,
+    start: DelayedStart,
+    spared: readonly Task[],
+    now: Millis,
+  ): boolean {
+    const serving = spared.find((task) => takesTraffic(view, task));
+    if (serving === undefined || !planUpdate(view, service).hasBudget) return false;
+    const budget = new Budget(view, service, now);
+    if (budget.allowsStop(serving)) return false;
+    this.#overBudget.set(start.taskId, start);
+    if (budget.changesAt !== undefined)
+      this.#starts.add({ ...start, delayMs: budget.changesAt - now }, now);
+    return true;
+  }
+
+  #start(transaction: WriteTransaction, start: DelayedStart, now: Millis): void {
+    const { instance, taskId } = start;
+    this.#overBudget.delete(taskId);
     this.#dependents.delete(taskId);
     const task = transaction.get("task", taskId);
     if (task === undefined || compareTaskStates(task.desiredState, "RUNNING") >= 0) return;
@@ -290,6 +318,7 @@ export class RestartSupervisor {
       setDesiredState(transaction, taskId, "SHUTDOWN");
     } else if (needsRestart(transaction, task)) this.restart(transaction, task, service, now);
     else if (spared.length > 0) {
+      if (this.#awaitsBudget(transaction, service, start, spared, now)) return;
       for (const { id } of spared) setDesiredState(transaction, id, "SHUTDOWN");
       this.#starts.add({ taskId, instance, delayMs: 0, waitsForStop: true }, now);
     } else {

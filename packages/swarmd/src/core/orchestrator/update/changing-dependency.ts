@@ -10,10 +10,11 @@ import { listUnstated } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
 import { DependencyGraph } from "../../model/dependency-graph.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
+import { listSharers } from "../budget.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { instanceOf } from "../instance.ts";
 import { isOpen } from "../node-eligibility.ts";
-import { isStopping } from "../task-health.ts";
+import { isStopping, takesTraffic } from "../task-health.ts";
 import { isPlaced, needsCapacityOf } from "./task-places.ts";
 import { planUpdate } from "./update-plan.ts";
 import { writeAwaited, writePaused, writeRolledBack } from "./update-status.ts";
@@ -29,17 +30,11 @@ export class DependencyWait {
 
   /** Returns whether the update may begin. It ends without a task if the version that it may need has failed. */
   check(store: Batch, service: Service, now: Millis): "waiting" | "ready" | "ended" {
-    const { failureAction } = planUpdate(store, service);
     const failed = [...this.#awaitedIds]
       .flatMap((id) => store.get("service", id) ?? [])
       .find(hasFailed);
-    if (failed !== undefined && failureAction !== "CONTINUE") {
-      const reason = `it depends on ${serviceName(failed)}, whose update has not succeeded`;
-      const write =
-        failureAction === "ROLLBACK" || isUntouched(store, service) ? writeRolledBack : writePaused;
-      store.update((transaction) => write(transaction, service, { taskId: "", reason, now }));
+    if (failed !== undefined && giveUp(store, service, `it depends on ${serviceName(failed)}`, now))
       return "ended";
-    }
     const changing = listChanging(store, service);
     for (const { id } of changing.filter((it) => !hasFailed(it))) this.#awaitedIds.add(id);
     const [first] = changing;
@@ -49,14 +44,27 @@ export class DependencyWait {
   }
 }
 
+/** Ends an update because that of another service has failed, unless it is meant to continue after failures. */
+export function giveUp(store: Batch, service: Service, relation: string, now: Millis): boolean {
+  const { failureAction } = planUpdate(store, service);
+  if (failureAction === "CONTINUE") return false;
+  const reason = `${relation}, whose update has not succeeded`;
+  const write =
+    failureAction === "ROLLBACK" || isUntouched(store, service) ? writeRolledBack : writePaused;
+  store.update((transaction) => write(transaction, service, { taskId: "", reason, now }));
+  return true;
+}
+
 /** Safe updates pause only because data may have been migrated, which a version that has reached no replica cannot have done. */
 function isUntouched(view: ReadView, service: Service): boolean {
   if (!listUnstated(service.spec).includes("failure-action")) return false;
   const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
   const index = service.previousSpecVersion?.index;
+  const { updateStatus: status } = service;
+  const paused: Service = { ...service, updateStatus: status && { ...status, state: "PAUSED" } };
   return (
     tasks.length > 0 &&
-    tasks.every((task) => findVersionFor(view, service, task).specVersion?.index === index)
+    tasks.every((task) => findVersionFor(view, paused, task).specVersion?.index === index)
   );
 }
 
@@ -73,14 +81,15 @@ function listChanging(view: ReadView, service: Service): readonly Service[] {
     );
 }
 
-/** Whether the dependency's update waits for a port or resources that only the service's own update would free. */
+/** Whether the dependency's update waits for a port, resources or a cluster's budget that only the service's own update would free. */
 function isInWayOf(view: ReadView, service: Service, dependency: Service): boolean {
+  const own = view.find("task", { by: "service", serviceId: service.id });
+  const isPeer = listSharers(view, service).some(({ id }) => id === dependency.id);
+  if (isPeer && own.some((it) => isWanted(it) && !takesTraffic(view, it))) return true;
   const tasks = view.find("task", { by: "service", serviceId: dependency.id });
   const blocked = tasks.find((it) => isWanted(it) && !isPlaced(it) && it.status.err !== "");
   if (blocked === undefined || tasks.some((it) => isStopping(view, it))) return false;
-  return view
-    .find("task", { by: "service", serviceId: service.id })
-    .some((it) => isTaskDirtyIn(view, service, it) && needsCapacityOf(view, blocked, it));
+  return own.some((it) => isTaskDirtyIn(view, service, it) && needsCapacityOf(view, blocked, it));
 }
 
 /**

@@ -14,8 +14,9 @@ const stopWaitMsMax: Millis = 60_000;
 /** The interval between checks on those tasks. */
 const lookEveryMs: Millis = 1_000;
 
-/** Whether the old task was stopped to make room, or when to check again. */
-export type Room = { readonly kind: "made" } | { readonly kind: "later"; readonly at: Millis };
+/** Whether the old task was stopped to make room or the budget has refused that, or when to check again. */
+export type Room =
+  { readonly kind: "made" | "refused" } | { readonly kind: "later"; readonly at: Millis };
 
 /**
  * Handles a start-first task that cannot be scheduled. If it can only run where the task it replaces is running, that
@@ -27,6 +28,7 @@ export function makeRoom(
   task: Task,
   now: Millis,
   yieldsResources: boolean,
+  mayStop: () => boolean,
 ): Room | undefined {
   // The scheduler has not tried to place the task yet.
   if (task.status.err === "" || awaitedServicesOf(task).length > 0) return undefined;
@@ -41,6 +43,7 @@ export function makeRoom(
       return { kind: "later", at: now + lookEveryMs };
     }
   }
+  if (!mayStop()) return { kind: "refused" };
   store.update((transaction) => shutDownOthers(transaction, others, task));
   return { kind: "made" };
 }

@@ -23,14 +23,16 @@ export class StartTimeout {
   /**
    * Returns when the update stops waiting for the task. The timeout runs from the task's creation or the update's
    * start, whichever is later. Both times are in the store, so a leader change does not restart it.
+   * `heldAt` is when the availability budget last held the task back.
    */
-  expiresAt(task: Task, service: Service, now: Millis): Millis {
+  expiresAt(task: Task, service: Service, now: Millis, heldAt: Millis = 0): Millis {
     if (awaitedServicesOf(task).length > 0) this.#heldAt.set(task.id, now);
     const startedAt = service.updateStatus?.startedAt;
     const since = Math.max(
       creationTime(task),
       startedAt === undefined ? 0 : fromTimestamp(startedAt),
       this.#heldAt.get(task.id) ?? 0,
+      heldAt,
     );
     if (!isPlaced(task)) return since + placementWaitMsMax;
     return since + startWaitMsMax + (readProof(task)?.periodMs ?? 0);

@@ -1,10 +1,10 @@
 import type { Service, Task, UpdateConfigFailureAction } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
-import { keepsIdentity } from "@swarmkit/spec/clusters";
+import { clusterOf, keepsIdentity } from "@swarmkit/spec/clusters";
 import { hasSoleWriter } from "@swarmkit/spec/data-model";
 import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { hasStarted } from "@swarmkit/spec/local-data";
-import { isPolicySet, stopAfterPolicy } from "@swarmkit/spec/policies";
+import { isPolicySet, maxUnavailablePolicy, stopAfterPolicy } from "@swarmkit/spec/policies";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { wireTexts } from "@swarmkit/spec/text";
 import {
@@ -39,6 +39,8 @@ export interface UpdatePlan {
   readonly proofMs: Millis | undefined;
   /** The ratio of failures to updated slots above which the failure action is taken, from 0 to 1. */
   readonly maxFailureRatio: number;
+  /** Whether the update obeys the availability budget. Docker's updates know only their parallelism. */
+  readonly hasBudget: boolean;
 }
 
 /**
@@ -63,15 +65,24 @@ export function planUpdate(view: ReadView, service: Service): UpdatePlan {
     monitorMs: delayMs >= monitorMs ? delayMs + monitorMarginMs : monitorMs,
     countsLateCrashes: isSafe && !isRollback && service.spec.update?.monitor === undefined,
     maxFailureRatio: config.maxFailureRatio,
+    hasBudget:
+      service.spec.replicated !== undefined &&
+      (isSafe ||
+        isMember(service) ||
+        maxUnavailablePolicy.label in service.spec.annotations.labels),
   };
 }
 
-/** The old and the new task must not use the same sticky volumes, address or lease at once. */
+/** The old and the new task must not use the same sticky volumes, address, lease or cluster membership at once. */
 export function stopsFirst(view: ReadView, service: Service, { order }: UpdatePlan): boolean {
   if (order === "STOP_FIRST" || hasSoleWriter(view, service) || hasFixedAddress(service))
     return true;
-  if (keepsIdentity(view, service.spec)) return true;
+  if (isMember(service) || keepsIdentity(view, service.spec)) return true;
   return isPolicySet(stopAfterPolicy, service.spec) || hasLeases(view, service.id);
+}
+
+function isMember({ spec }: Service): boolean {
+  return clusterOf(spec) !== undefined;
 }
 
 function hasFixedAddress({ spec }: Service): boolean {

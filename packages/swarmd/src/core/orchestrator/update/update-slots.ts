@@ -5,7 +5,7 @@
 //
 // A slot that is already up to date when it is reached goes straight from queued to done. A slot that freed no capacity
 // is waiting until its new task is scheduled. It does not count toward parallelism, because it does not reduce
-// availability.
+// availability any further.
 import { assert } from "../../lib/assert.ts";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
@@ -88,13 +88,18 @@ export class UpdateSlots {
     if (slot.state.name === "queued") this.#queue.splice(this.#next, 0, slot);
   }
 
-  takeQueued(): Slot | undefined {
-    for (;;) {
-      const slot = this.#queue[this.#next];
-      if (slot === undefined) return undefined;
+  get hasQueued(): boolean {
+    // Slots may be processed out of order.
+    while (this.#next < this.#queue.length && this.#queue[this.#next]?.state.name !== "queued")
       this.#next += 1;
-      // The slot may already have been processed out of order.
-      if (slot.state.name === "queued") return slot;
+    return this.#next < this.#queue.length;
+  }
+
+  /** Yields the queued slots in update order. A slot leaves the queue when its state changes. */
+  *listQueued(): Generator<Slot> {
+    for (let index = this.#next; index < this.#queue.length; index += 1) {
+      const slot = this.#queue[index];
+      if (slot?.state.name === "queued") yield slot;
     }
   }
 

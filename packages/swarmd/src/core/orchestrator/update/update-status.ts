@@ -3,7 +3,7 @@
 
 import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/proto/types";
 import { isUpdateUnderWay } from "@swarmkit/spec";
-import { holdRecords } from "@swarmkit/spec/releases";
+import { type BudgetWait, holdRecords, withBudgetWait } from "@swarmkit/spec/releases";
 import { serviceName, wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findHold, findRollbackSpec, writeHold } from "../../records/holds.ts";
@@ -46,12 +46,24 @@ export function writeAwaited(
   service: Service,
   dependency: Service | undefined,
 ): void {
-  const before = service.updateStatus?.message ?? "";
+  const before = withBudgetWait(service.updateStatus?.message ?? "", undefined);
   const message = dependency
     ? wireTexts.awaitsDependency.format(serviceName(dependency))
     : inProgress;
   if (message !== before && (before === inProgress || wireTexts.awaitsDependency.parse(before)))
     writeState(transaction, service, { state: "UPDATING", message });
+}
+
+export function writeBudgetWait(
+  transaction: WriteTransaction,
+  service: Service,
+  wait: BudgetWait | undefined,
+): void {
+  const { updateStatus } = service;
+  if (updateStatus === undefined) return;
+  const message = withBudgetWait(updateStatus.message, wait);
+  if (message !== updateStatus.message)
+    writeState(transaction, service, { ...updateStatus, message });
 }
 
 /** An update that was limited to its canaries is not complete, and waits to be promoted. */

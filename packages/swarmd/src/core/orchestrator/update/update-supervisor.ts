@@ -1,14 +1,16 @@
 // Runs at most one updater per service. Each orchestrator has its own supervisor.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { compareTaskStates, compareText, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import { isHeld, isIncoming } from "@swarmkit/spec/local-data";
+import { serviceName } from "@swarmkit/spec/text";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
+import { recheckMs } from "../budget.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
 import { listWithdrawn, omitPinned } from "../held-versions.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
@@ -29,6 +31,12 @@ export class UpdateSupervisor {
   readonly #updaters = new Map<string, Updater>();
   readonly #deadlines = new DeadlineQueue();
   readonly #lateSettlements = new LateSettlements();
+
+  /** The services whose updates have something to ask of their budgets, and when they next do so. */
+  readonly #askingIds = new Set<string>();
+  #recheckAt: Millis | undefined;
+  /** The peers of a failed update give up in the same pass, so that a client sees all outcomes together. */
+  #hasAnyEnded = false;
 
   constructor(options: { readonly restarts: RestartSupervisor }) {
     this.#restarts = options.restarts;
@@ -112,6 +120,12 @@ export class UpdateSupervisor {
   cancel(serviceId: string): void {
     this.#updaters.delete(serviceId);
     this.#deadlines.delete(serviceId);
+    this.#askingIds.delete(serviceId);
+  }
+
+  /** Called for each commit, since a task, node or service of any name can change a budget. */
+  wake(now: Millis): void {
+    if (this.#askingIds.size > 0) this.#recheckAt ??= now + recheckMs;
   }
 
   observe(store: Batch, change: TaskChange, now: Millis): void {
@@ -133,10 +147,33 @@ export class UpdateSupervisor {
       updater.run(store, now);
       this.#arm(serviceId, updater);
     }
+    this.#admit(store, now);
+  }
+
+  /** Budgets are spent last in a pass, when all changes of the commit have had their effect, and in the order of names. */
+  #admit(store: Batch, now: Millis): void {
+    const isRecheck = this.#hasAnyEnded || (this.#recheckAt ?? Number.POSITIVE_INFINITY) <= now;
+    this.#hasAnyEnded = false;
+    if (isRecheck) this.#recheckAt = undefined;
+    const due = [...this.#askingIds]
+      .filter((id) => isRecheck || (this.#updaters.get(id)?.admitAt ?? Infinity) <= now)
+      .flatMap((id) => store.get("service", id) ?? [])
+      .sort((left, right) => compareText(serviceName(left), serviceName(right)));
+    for (const { id } of due) {
+      const updater = this.#updaters.get(id);
+      if (updater === undefined) continue;
+      updater.admit(store, now, isRecheck);
+      this.#arm(id, updater);
+    }
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#deadlines.next(), this.#lateSettlements.nextDeadline()]);
+    return earliest([
+      this.#deadlines.next(),
+      this.#lateSettlements.nextDeadline(),
+      this.#recheckAt,
+      ...[...this.#askingIds].map((id) => this.#updaters.get(id)?.admitAt),
+    ]);
   }
 
   /** A change of health decides only between running tasks, and must not stop a replacement that is starting. */
@@ -151,7 +188,10 @@ export class UpdateSupervisor {
     const at = updater.isOver ? undefined : updater.nextDeadline();
     if (at === undefined) this.#deadlines.delete(serviceId);
     else this.#deadlines.set(serviceId, at);
+    if (updater.isAsking) this.#askingIds.add(serviceId);
+    else this.#askingIds.delete(serviceId);
     if (updater.isOver) this.#updaters.delete(serviceId);
+    this.#hasAnyEnded ||= updater.isOver;
   }
 
   #writeStarted(store: Batch, serviceId: string, now: Millis): void {

@@ -4,6 +4,8 @@
 // Slots with unscheduled tasks are replaced first, all at once, and the update does not wait for them. Any available
 // capacity therefore goes to the new version (see `slot-places.ts`).
 //
+// An update with an availability budget begins its slots in `admit` (see `budget-gate.ts`).
+//
 // With safe updates, a slot also waits until its new task has proved itself (see `proofs.ts`).
 //
 // When all slots are done, the update monitors for failures for a while and then completes. Each slot is checked when
@@ -15,7 +17,7 @@ import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { isInOvertime, isUnrouted } from "@swarmkit/spec/health";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
-import { wireTexts } from "@swarmkit/spec/text";
+import { serviceName, wireTexts } from "@swarmkit/spec/text";
 import { isEqual } from "../../lib/equal.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
@@ -27,7 +29,9 @@ import { hasStoppedSpared, shouldPullFirst } from "../restart/pull-first.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isRunning } from "../task-health.ts";
 import { createTask } from "../writes.ts";
-import { DependencyWait } from "./changing-dependency.ts";
+import { BudgetGate } from "./budget-gate.ts";
+import { DependencyWait, giveUp } from "./changing-dependency.ts";
+import { findFailedPeer } from "./failed-peer.ts";
 import { makeRoom } from "./make-room.ts";
 import { hasProof, isUnproved, proofCheckMs, requireProof } from "./proofs.ts";
 import { settleInstance } from "./settle-instance.ts";
@@ -39,6 +43,7 @@ import { planUpdate, rollsBack, stopsFirst, type UpdatePlan } from "./update-pla
 import { type Slot, UpdateSlots } from "./update-slots.ts";
 import {
   type UpdateFailure,
+  writeBudgetWait,
   writeCompleted,
   writeGivenUp,
   writePaused,
@@ -75,6 +80,7 @@ export class Updater {
   /** The update's new tasks, including those whose slots are done. */
   readonly #watched: WatchedTasks;
   readonly #startTimeout = new StartTimeout();
+  readonly #gate: BudgetGate | undefined;
   #failures = 0;
   /** Whether any task of the new version has started. Until one has, the update also waits for unscheduled tasks. */
   #hasRun = false;
@@ -96,6 +102,7 @@ export class Updater {
       this.#dependencies = new DependencyWait();
     this.#watched = new WatchedTasks(this.#plan);
     this.#restarts = options.restarts;
+    this.#gate = this.#plan.hasBudget ? new BudgetGate(this.#slots, this.#plan) : undefined;
   }
 
   /**
@@ -159,14 +166,50 @@ export class Updater {
     for (const slot of this.#slots.takeDue(now)) this.#look(world, slot);
     if (this.#isOver) return;
     this.#beginUnplaced(world);
-    // A slot may fail as soon as it is started.
-    while (!this.#isOver && this.#slots.inWorkCount < this.#plan.parallelism) {
-      const slot = this.#slots.takeQueued();
-      if (slot === undefined) break;
+    this.#gate?.request(now);
+    for (const slot of this.#gate ? [] : this.#slots.listQueued()) {
+      // A slot may fail as soon as it is started.
+      if (this.#isOver || this.#slots.inWorkCount >= this.#plan.parallelism) break;
       this.#begin(world, slot);
     }
+    this.#conclude(store, now);
+  }
+
+  /** Whether a change anywhere in the swarm may let `admit` do more. */
+  get isAsking(): boolean {
+    return !this.#isOver && this.#dependencies === undefined && this.#gate?.isAsking === true;
+  }
+
+  get admitAt(): Millis | undefined {
+    return this.#gate?.dueAt;
+  }
+
+  /** Begins the slots that the budget allows, unless the version has failed on a peer. */
+  admit(store: Batch, now: Millis, isRecheck: boolean): void {
+    const [gate, service] = [this.#gate, this.#findService(store)];
+    const peer = service && !this.#plan.isRollback && findFailedPeer(store, service, now);
+    this.#isOver ||=
+      service === undefined ||
+      (!!peer && giveUp(store, service, `it is in a cluster with ${serviceName(peer)}`, now));
+    if (gate === undefined || service === undefined || this.#isOver) return;
+    const world = { store, service, now };
+    for (const slot of [...gate.stalled]) this.#look(world, slot);
+    for (const slot of gate.admit(world, isRecheck)) {
+      if (this.#isOver) return;
+      this.#begin(world, slot);
+    }
+    store.update((transaction) => {
+      const current = this.#findService(transaction);
+      if (current !== undefined) writeBudgetWait(transaction, current, gate.wait);
+    });
+    this.#conclude(store, now);
+  }
+
+  /** Completes the update once all slots are done and the monitor period has passed. */
+  #conclude(store: Batch, now: Millis): void {
     if (this.#isOver) return;
-    if (this.#slots.inWorkCount > 0 || (this.#slots.waitingCount > 0 && !this.#hasRun)) {
+    const { hasQueued, inWorkCount, waitingCount } = this.#slots;
+    if (hasQueued || inWorkCount > 0 || (waitingCount > 0 && !this.#hasRun)) {
       this.#monitorUntil = undefined;
       return;
     }
@@ -216,6 +259,7 @@ export class Updater {
   /** Checks a slot whose deadline has passed or whose tasks have changed. */
   #look(world: World, slot: Slot): void {
     if (this.#isOver) return;
+    this.#gate?.stalled.delete(slot);
     switch (slot.state.name) {
       case "queued":
       case "done":
@@ -356,9 +400,12 @@ export class Updater {
       if (!this.#isOver) this.#pause(slot, now);
       return;
     }
-    const giveUpAt = this.#startTimeout.expiresAt(task, service, now);
+    // Under a budget, the wait for room must be known first, because it does not count toward the timeout.
+    const roomAt = this.#gate && this.#makeRoom(world, slot, task);
+    const heldAt = this.#gate?.findHeldAt(world, slot, task);
+    const giveUpAt = this.#startTimeout.expiresAt(task, service, now, heldAt);
     if (now < giveUpAt) {
-      this.#slots.lookAt(slot, Math.min(giveUpAt, this.#makeRoom(world, slot, task)));
+      this.#slots.lookAt(slot, Math.min(giveUpAt, roomAt ?? this.#makeRoom(world, slot, task)));
       return;
     }
     if (slot.state.name === "waiting" && this.#hasRun) {
@@ -372,9 +419,18 @@ export class Updater {
   }
 
   /** Stops the old task if the new one needs its capacity. Returns when to check again. */
-  #makeRoom({ store, service, now }: World, slot: Slot, task: Task): Millis {
+  #makeRoom(world: World, slot: Slot, task: Task): Millis {
+    const { store, service, now } = world;
     if (stopsFirst(store, service, this.#plan) || isPlaced(task)) return Number.POSITIVE_INFINITY;
-    const room = makeRoom(store, service, task, now, this.#plan.order === "preferred");
+    const room = makeRoom(
+      store,
+      service,
+      task,
+      now,
+      this.#plan.order === "preferred",
+      () => this.#gate?.mayMakeRoom(world, slot) ?? true,
+    );
+    if (room?.kind === "refused") this.#gate?.stalled.add(slot);
     if (room?.kind === "made") this.#places.give(slot);
     return room?.kind === "later" ? room.at : Number.POSITIVE_INFINITY;
   }

@@ -1,0 +1,50 @@
+// An update that waits for its availability budget says so at the end of its status message. The start of the message
+// stays, because clients recognize canaries and the cause of a rollback by it.
+import type { Service } from "@swarmkit/proto/types";
+import { formatShellLine } from "../parse/shell-line.ts";
+import { downReasons, wireTexts } from "../text/wire-texts.ts";
+import { isUpdateUnderWay } from "../update-state.ts";
+
+export type DownReason = keyof typeof downReasons;
+
+export interface BudgetWait {
+  /** A replica that is unavailable, such as `db.2`. */
+  readonly replica: string;
+  /** One of `downReasons`. */
+  readonly why: string;
+  /** The budget that would let the update continue, and the services that would have to state it. */
+  readonly needed: number;
+  readonly services: readonly string[];
+}
+
+const lasting: readonly DownReason[] = ["lostNode", "lostData", "stopped", "unhealthy", "failing"];
+
+export function withBudgetWait(message: string, wait: BudgetWait | undefined): string {
+  const [start = message] = wireTexts.awaitsReplica.parse(message) ?? [];
+  if (wait === undefined) return start;
+  const { needed, replica, services, why } = wait;
+  return wireTexts.awaitsReplica.format(start, replica, why, needed, services.join(", "));
+}
+
+export function findBudgetWait(service: Service): BudgetWait | undefined {
+  const values = wireTexts.awaitsReplica.parse(service.updateStatus?.message ?? "");
+  if (values === undefined || !isUpdateUnderWay(service)) return undefined;
+  const [, replica = "", why = "", needed, services = ""] = values;
+  return { replica, why, needed: Number(needed), services: services.split(", ") };
+}
+
+/** Whether the replica is unlikely to return unless someone acts. */
+export function isLastingWait({ why }: BudgetWait): boolean {
+  return lasting.some((reason) => downReasons[reason].parse(why));
+}
+
+export function describeBudgetWait({ replica, why }: BudgetWait): string {
+  return `another replica can stop only when ${replica} is available, but it ${why}`;
+}
+
+export function adviseOnBudgetWait({ needed, replica, services }: BudgetWait): string {
+  const raise = services.map(
+    (name) => `'swarmctl service update -d ${formatShellLine([name])} --max-unavailable ${needed}'`,
+  );
+  return `the update continues by itself when ${replica} is back (see 'swarmctl task why ${formatShellLine([replica])}'); if the application can run with ${needed} replicas down, run ${raise.join(" and ")}`;
+}
