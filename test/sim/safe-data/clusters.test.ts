@@ -147,6 +147,24 @@ test("a lost node's task gives up its address to the one that replaces it, and i
   expect(world.running()[0].nodeId).not.toBe(old.nodeId);
 });
 
+test("a drain stops both members of its host, but only while the others are a healthy majority", async () => {
+  const world = await safeWorld();
+  await world.deploy({ redis: member(6) });
+  await world.do("power-off h2");
+  await world.wait(60_000);
+  await world.ctl("node drain h1");
+  await world.wait(900_000);
+  expect(world.running()).toHaveLength(4);
+  await world.do("power-on h2");
+  await world.ctl("node drain h1 --wait");
+  expect(
+    world
+      .running()
+      .map(({ nodeId }) => world.hostOf(nodeId).name)
+      .sort(),
+  ).toEqual(["h2", "h2", "h3", "h3"]);
+});
+
 test("a loader sees its replica's hostname and templates, but has none of its DNS names", async () => {
   const world = await safeWorld();
   const labels = {

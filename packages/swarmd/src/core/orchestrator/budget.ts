@@ -9,7 +9,7 @@ import {
   meetsConstraints,
   replicasOf,
 } from "@swarmkit/spec";
-import { clusterOf, findMemberServices } from "@swarmkit/spec/clusters";
+import { clusterOf, findMemberServices, listMembers } from "@swarmkit/spec/clusters";
 import { findDataNode } from "@swarmkit/spec/data-model";
 import { isInOvertime, isUnhealthy } from "@swarmkit/spec/health";
 import { inForce } from "@swarmkit/spec/in-force";
@@ -91,6 +91,18 @@ export class Budget {
   get starts(): number {
     const moving = [...this.#claims.values()].filter(({ isMoving }) => isMoving);
     return isUpdateUnderWay(this.#service) ? 0 : this.limit - moving.length;
+  }
+
+  /** Whether a cluster that states no budget can do without all members on one node: they are a minority, and the rest are available. */
+  allowsLossOf(nodeId: string): boolean {
+    const [view, service] = [this.#view, this.#service];
+    if (isUpdateUnderWay(service) || listStated(view, service).length > 0) return false;
+    const members = listMembers(view, service);
+    const elsewhere = members.filter((it) => it.nodeId !== nodeId);
+    return (
+      2 * elsewhere.length > members.length &&
+      !elsewhere.some((it) => this.#claims.has(keyOf({ serviceId: it.service.id, slot: it.slot })))
+    );
   }
 
   /** Counts the task's replica as unavailable, if the budget has room for it. */

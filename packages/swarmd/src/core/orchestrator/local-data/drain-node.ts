@@ -5,7 +5,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import { clusterOf, listStranded } from "@swarmkit/spec/clusters";
-import { tracksSlots } from "@swarmkit/spec/data-model";
+import { keyOfSlot, tracksSlots } from "@swarmkit/spec/data-model";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { listVersions } from "@swarmkit/spec/in-force";
 import { drainRecords } from "@swarmkit/spec/local-data";
@@ -93,7 +93,8 @@ function moveTasks(pass: DrainPass, stranded: readonly string[]): DrainWait {
       clusterOf(service.spec) !== undefined && !isPolicySet(drainDeadlinePolicy, node.spec);
     if (isUrgent || (isOverdue && !isExempt) || hasOnlyGlobal)
       for (const task of tasks) stopFirst(pass, service, task);
-    else if (service.spec.replicated !== undefined) return moveWithinBudget(pass, service, tasks);
+    else if (service.spec.replicated !== undefined)
+      return moveWithinBudget(pass, service, tasks, stranded);
     return undefined;
   });
   return {
@@ -132,8 +133,9 @@ function moveWithinBudget(
   pass: DrainPass,
   service: Service,
   tasks: readonly Task[],
+  stranded: readonly string[],
 ): Millis | undefined {
-  const { store, restarts, now } = pass;
+  const { store, restarts, node, now } = pass;
   const isAlone = (task: Task): boolean =>
     findInstanceTasks(store, instanceOf(task, service)).filter(isWanted).length === 1;
   const running = tasks.filter((task) => isServing(store, task) && isAlone(task));
@@ -141,7 +143,11 @@ function moveWithinBudget(
   for (const task of running.filter(isUnrouted)) stopFirst(pass, service, task);
   const movable = running.filter((task) => !isUnrouted(task));
   if (movable.length === 0) return undefined;
-  const { stops, starts, changesAt } = new Budget(store, service, now);
+  const budget = new Budget(store, service, now);
+  const { starts, changesAt } = budget;
+  // A stranded member stays down, so a second one on its host would otherwise wait forever.
+  const areStranded = movable.every(({ slot }) => stranded.includes(keyOfSlot(service, slot)));
+  const stops = areStranded && budget.allowsLossOf(node.id) ? movable.length : budget.stops;
   let begun = 0;
   for (const task of movable.toSorted((left, right) => left.slot - right.slot)) {
     const isStartFirst = startsFirst(store, service, task) && restarts.shouldRestart(task, service);
