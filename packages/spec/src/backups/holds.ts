@@ -28,10 +28,6 @@ export function formatVolumeHold(
     : `waiting for volume ${volume} to be restored from ${scope.reverts?.length ? "an old copy" : "a backup"}`;
 }
 
-export function formatPeerHold(peer: string): string {
-  return `waiting for ${peer} to be restored too, because the members of a cluster start together`;
-}
-
 export interface RestoreHold extends Remedy {
   readonly why: string;
 }
@@ -40,7 +36,9 @@ export function readRestoreHold({ status: { err, state } }: Task): RestoreHold |
   if (state !== "PENDING") return undefined;
   if (err === recoveryHold)
     return { why: "the swarm is being recovered", ...advise({ kind: "recover" }) };
-  const [, awaited, from] = /^waiting for ((?:volume )?\S+) to be restored(.*)/.exec(err) ?? [];
+  const [peer] = wireTexts.awaitsPeerRestore.parse(err) ?? [];
+  const [, awaited = peer, from = ""] =
+    /^waiting for (volume \S+) to be restored(.*)/.exec(err) ?? [];
   if (awaited !== undefined) {
     const advice = advise(
       { kind: "backup-status" },

@@ -28,13 +28,7 @@ export {
   splitCommand,
   toDumpPath,
 } from "./dump-commands.ts";
-export {
-  formatPeerHold,
-  formatVolumeHold,
-  offerCancel,
-  readRestoreHold,
-  recoveryHold,
-} from "./holds.ts";
+export { formatVolumeHold, offerCancel, readRestoreHold, recoveryHold } from "./holds.ts";
 export { listChangedPasswords } from "./passwords.ts";
 export { findPresetWarning } from "./preset-scripts.ts";
 export {

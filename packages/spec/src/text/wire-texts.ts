@@ -46,6 +46,9 @@ export const wireTexts = {
   keysUnsaved: define("keeps running, because Redis cannot save its keys: {}") as WireText,
   /** A status message. The leader rejects such a task whether or not its node has started it already. */
   onOtherCopy: define("^task rejected by volume enforcer") as WireText,
+  awaitsPeerRestore: define(
+    "^waiting for the restore of {}, which is in the same cluster",
+  ) as WireText,
   noBackup: define("the service has no backup") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,

@@ -124,6 +124,7 @@ const samples: Readonly<Record<string, string>> = {
   loopbackPorts: "9090:90",
   healthAction: "unroute",
   healthGrace: "1m",
+  cluster: "ring",
   healthRestartAfter: "5m",
   stopAfter: "20s",
   networkMode: "none",

@@ -3,7 +3,6 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import {
   currentKey,
-  formatPeerHold,
   formatVolumeHold,
   type HeldCopy,
   isRestoreActive,
@@ -32,6 +31,7 @@ import {
 } from "@swarmkit/spec/data-model";
 import { slotOfService, type VolumeUser, withRivals } from "@swarmkit/spec/local-data";
 import { stackOf } from "@swarmkit/spec/stack";
+import { wireTexts } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import { mayRun } from "../records/task-liveness.ts";
@@ -73,7 +73,9 @@ export class RestoreHolds {
   explain(view: ReadView, task: Task): string | undefined {
     if (this.#holdsAll) return recoveryHold;
     const peer = this.#awaitedPeers.get(task.serviceId);
-    return peer ? formatPeerHold(peer) : this.explainData(view, task, task.nodeId || undefined);
+    return peer
+      ? wireTexts.awaitsPeerRestore.format(peer)
+      : this.explainData(view, task, task.nodeId || undefined);
   }
 
   /** Returns why the task must not use its data on the node, which is by default the one that has the data. */
