@@ -1,6 +1,6 @@
 // Tests that a replica's hostname and overlay address pass from task to task on real engines, as every host sees it.
 import { beforeAll, describe, expect, test } from "vitest";
-import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
@@ -45,7 +45,7 @@ async function reach(service: string, earlier = "", from = names) {
 
 describe.runIf(isPossible)("a replica's identity", () => {
   beforeAll(async () => {
-    hosts = await ContainerHosts.start("id", names);
+    hosts = await ContainerHosts.start("id", names, productionHeartbeat);
     await ctl("cluster update --defaults safe");
     await ctl("network create --driver overlay back");
     await ctl(`service create --name client --mode global ${common} ${image} sleep 9999`);
