@@ -72,7 +72,10 @@ test.each(['error.message.includes("busy")', "/busy/.test(task.status.err)", "wh
 test("each shared message is parsed by its own definition, and by no other", () => {
   const texts = Object.values(wireTexts).filter((text) => "format" in text);
   for (const text of texts) {
-    const values = ["fd00::1", "a (b)", "c: d"].slice(0, text.parse(text.format())?.length);
+    const values = ["fd00::1", "a (b)", "c: d", "2", "e, f"].slice(
+      0,
+      text.parse(text.format())?.length,
+    );
     const parsed = texts.map((other) => other.parse(text.format(...values)));
     expect(parsed).toEqual(texts.map((other) => (other === text ? values : undefined)));
   }

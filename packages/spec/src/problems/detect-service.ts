@@ -17,10 +17,9 @@ import {
   adviseOnBudgetWait,
   describeBudgetWait,
   findBudgetWait,
-  findHoldReason,
-  isCronJob,
   isLastingWait,
-} from "../releases/index.ts";
+} from "../releases/budget-wait.ts";
+import { findHoldReason, isCronJob } from "../releases/index.ts";
 import { stackOf } from "../stack/labels.ts";
 import { advise } from "../text/action.ts";
 import { newestFirst, toMs } from "../text/time.ts";

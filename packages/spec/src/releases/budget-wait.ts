@@ -5,6 +5,8 @@ import { formatShellLine } from "../parse/shell-line.ts";
 import { downReasons, wireTexts } from "../text/wire-texts.ts";
 import { isUpdateUnderWay } from "../update-state.ts";
 
+export { downReasons };
+
 export type DownReason = keyof typeof downReasons;
 
 export interface BudgetWait {

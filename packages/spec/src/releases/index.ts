@@ -25,17 +25,7 @@ export {
   promoteAfterPolicy,
   restartMaxDelayPolicy,
 } from "../policies/release-policies.ts";
-export { downReasons } from "../text/wire-texts.ts";
 export { type BackOff, backOffOf, withBackOff } from "./back-off.ts";
-export {
-  adviseOnBudgetWait,
-  type BudgetWait,
-  type DownReason,
-  describeBudgetWait,
-  findBudgetWait,
-  isLastingWait,
-  withBudgetWait,
-} from "./budget-wait.ts";
 export {
   awaitsHook,
   describeHold,

@@ -19,7 +19,7 @@ export const wireTexts = {
   startFailed: define("^starting container failed") as WireText,
   awaitsDependency: define("^update waits for the update of {}") as WireText,
   awaitsReplica: define(
-    "^{}; waiting for replica {}, which {} (--max-unavailable {} on {} would not wait)",
+    "^{}, waiting for replica {}, which {} (--max-unavailable {} on {} would not wait)",
   ) as WireText,
   startOverdue: define("it did not pass its health check in time") as WireText,
   /** A container or a process. */

@@ -1,11 +1,11 @@
 // Explains what a drain does to each task, and what it is waiting for.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
+import { downReasons } from "@swarmkit/spec/budget-wait";
 import { isAvailable, isUnhealthy } from "@swarmkit/spec/health";
 import { isStateful, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { adviseRefusedStop, describeRefusedStop, placeName } from "@swarmkit/spec/problems";
-import { downReasons } from "@swarmkit/spec/releases";
 import { nodeName } from "./names.ts";
 
 /** Whether a drain still has to wait for the task. */

@@ -2,6 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { findBudgetWait } from "@swarmkit/spec/budget-wait";
 import { isAvailable } from "@swarmkit/spec/health";
 import { readPolicy, showPolicy } from "@swarmkit/spec/policies";
 import {
@@ -11,12 +12,7 @@ import {
   type TasksByPlace,
   type WayBack,
 } from "@swarmkit/spec/problems";
-import {
-  findBudgetWait,
-  findHoldReason,
-  findHookObstacle,
-  promoteAfterPolicy,
-} from "@swarmkit/spec/releases";
+import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 import { describeTaskProblem } from "./task-event.ts";

@@ -2,6 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { withBudgetWait } from "@swarmkit/spec/budget-wait";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -11,7 +12,6 @@ import {
   findHoldReason,
   type HoldReason,
   promoteAfterPolicy,
-  withBudgetWait,
 } from "@swarmkit/spec/releases";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { Instances } from "./count-instances.ts";

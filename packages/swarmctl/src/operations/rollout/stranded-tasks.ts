@@ -3,6 +3,12 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { fromDuration, isCurrent, isGlobal, isUpdateUnderWay } from "@swarmkit/spec";
+import {
+  adviseOnBudgetWait,
+  describeBudgetWait,
+  findBudgetWait,
+  isLastingWait,
+} from "@swarmkit/spec/budget-wait";
 import { findDownNodes } from "@swarmkit/spec/deployments";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isInOvertime, isUnrouted } from "@swarmkit/spec/health";
@@ -20,13 +26,7 @@ import {
   explainFault,
   placeName,
 } from "@swarmkit/spec/problems";
-import {
-  adviseOnBudgetWait,
-  describeBudgetWait,
-  findBudgetWait,
-  findHoldReason,
-  isLastingWait,
-} from "@swarmkit/spec/releases";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { nodeName, serviceName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";

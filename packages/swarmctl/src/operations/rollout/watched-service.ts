@@ -2,9 +2,9 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isUpdateUnderWay } from "@swarmkit/spec";
+import { findBudgetWait, isLastingWait } from "@swarmkit/spec/budget-wait";
 import { isInOvertime } from "@swarmkit/spec/health";
 import type { WayBack } from "@swarmkit/spec/problems";
-import { findBudgetWait, isLastingWait } from "@swarmkit/spec/releases";
 import { type CrashLimit, CrashWatch } from "./crash-watch.ts";
 import type { Verdict } from "./judge.ts";
 import { type Progress, Rollout, type RolloutOptions } from "./rollout.ts";

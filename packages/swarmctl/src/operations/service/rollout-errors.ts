@@ -2,6 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted, toDuration } from "@swarmkit/spec";
+import { adviseOnBudgetWait, describeBudgetWait, findBudgetWait } from "@swarmkit/spec/budget-wait";
 import { isInOvertime } from "@swarmkit/spec/health";
 import { formatDuration } from "@swarmkit/spec/parse";
 import {
@@ -13,12 +14,7 @@ import {
   type WayBack,
 } from "@swarmkit/spec/problems";
 import { annotateRollback, findHookTask } from "@swarmkit/spec/release-history";
-import {
-  adviseOnBudgetWait,
-  describeBudgetWait,
-  findBudgetWait,
-  findHookObstacle,
-} from "@swarmkit/spec/releases";
+import { findHookObstacle } from "@swarmkit/spec/releases";
 import type { Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";

@@ -9,14 +9,15 @@ import {
   meetsConstraints,
   replicasOf,
 } from "@swarmkit/spec";
+import { type BudgetWait, type DownReason, downReasons } from "@swarmkit/spec/budget-wait";
 import { clusterOf, findMemberServices, listMembers } from "@swarmkit/spec/clusters";
 import { findDataNode } from "@swarmkit/spec/data-model";
 import { isInOvertime, isUnhealthy } from "@swarmkit/spec/health";
 import { inForce } from "@swarmkit/spec/in-force";
 import { isAwaitingLostNode, isHeld, isIncoming, moveMarkerOf } from "@swarmkit/spec/local-data";
-import { maxUnavailablePolicy, readPolicy } from "@swarmkit/spec/policies";
+import { findMoveGroup } from "@swarmkit/spec/local-data-operations";
+import { maxUnavailablePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { placeName } from "@swarmkit/spec/problems";
-import { type BudgetWait, type DownReason, downReasons } from "@swarmkit/spec/releases";
 import { nodeName, serviceName } from "@swarmkit/spec/text";
 import { earliest, type Millis } from "../lib/time.ts";
 import { compareByCreation, statusTime } from "../model/task-time.ts";
@@ -109,7 +110,10 @@ export class Budget {
   take(task: Task): boolean {
     const own = this.#claims.get(keyOf(task));
     const isCounted = own !== undefined && own.kind !== "doubled";
-    if (this.#unavailableCount - Number(isCounted) >= this.limit) return false;
+    const othersCount = this.#isLeaving(task)
+      ? this.#listOthers(task).length
+      : this.#unavailableCount - Number(isCounted);
+    if (othersCount >= this.limit) return false;
     if (!isCounted) this.#add({ kind: "reserved", task, isMoving: true });
     return true;
   }
@@ -147,8 +151,19 @@ export class Budget {
   }
 
   #listOthers(task: Task): readonly Claim[] {
-    const others = [...this.#claims].filter(([key]) => key !== keyOf(task));
-    return others.map(([, claim]) => claim).filter(({ kind }) => kind !== "doubled");
+    // Replicas that share a volume leave a drained node together, and only once all of them are up to date.
+    const isCompanion = (other: Task): boolean =>
+      this.#isLeaving(task) &&
+      findMoveGroup(this.#view, other, task.nodeId).companions.includes(placeName(task, false));
+    return [...this.#claims]
+      .filter(([key, claim]) => key !== keyOf(task) && claim.kind !== "doubled")
+      .map(([, claim]) => claim)
+      .filter((claim) => !isCompanion(claim.task));
+  }
+
+  #isLeaving({ nodeId }: Task): boolean {
+    const { spec } = this.#view.get("node", nodeId) ?? {};
+    return spec?.availability === "DRAIN" && readPolicy(moveVolumesPolicy, spec);
   }
 }
 

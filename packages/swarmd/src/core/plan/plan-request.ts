@@ -1,8 +1,8 @@
 // Computes the plan for a request's changes.
 import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
 import { type AdmissionFacts, findProposedHome, reviewInSteps } from "@swarmkit/spec/admission";
+import { type BudgetWait, findBudgetWait } from "@swarmkit/spec/budget-wait";
 import { homeRecords } from "@swarmkit/spec/directories";
-import { type BudgetWait, findBudgetWait } from "@swarmkit/spec/releases";
 import { keyOf } from "@swarmkit/spec/swarm-state";
 import { applyChange } from "../control/check-change.ts";
 import type { ControlContext } from "../control/context.ts";

@@ -1,8 +1,8 @@
 // Decides which slots of an update may begin within the availability budget, and says what the others wait for.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import type { BudgetWait } from "@swarmkit/spec/budget-wait";
 import { clusterOf } from "@swarmkit/spec/clusters";
-import type { BudgetWait } from "@swarmkit/spec/releases";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { Budget } from "../budget.ts";

@@ -3,7 +3,8 @@
 
 import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/proto/types";
 import { isUpdateUnderWay } from "@swarmkit/spec";
-import { type BudgetWait, holdRecords, withBudgetWait } from "@swarmkit/spec/releases";
+import { type BudgetWait, withBudgetWait } from "@swarmkit/spec/budget-wait";
+import { holdRecords } from "@swarmkit/spec/releases";
 import { serviceName, wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findHold, findRollbackSpec, writeHold } from "../../records/holds.ts";
