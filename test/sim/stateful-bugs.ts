@@ -3,6 +3,7 @@ import type { Task } from "../../packages/proto/gen/types.ts";
 import { moveRecords } from "../../packages/spec/src/local-data/index.ts";
 import { maxUnavailablePolicy } from "../../packages/spec/src/policies/index.ts";
 import { copyRecords } from "../../packages/spec/src/records/index.ts";
+import { Budget } from "../../packages/swarmd/src/core/orchestrator/budget.ts";
 import { SlotRecorder } from "../../packages/swarmd/src/core/orchestrator/local-data/slot-recorder.ts";
 import { RestartSupervisor } from "../../packages/swarmd/src/core/orchestrator/restart/restart-supervisor.ts";
 import { noFaults, type PlantedBug, replace } from "./planted-bug.ts";
@@ -46,6 +47,13 @@ export const statefulBugs: readonly PlantedBug[] = [
       replace(maxUnavailablePolicy.type, "parse", {
         value: () => ({ ok: true, value: { amount: 100, isPercent: false } }),
       }),
+  },
+  {
+    title: "an update does not count the replicas that are already down",
+    breaks: ["budget"],
+    seedsMax: 30,
+    config: stateful,
+    spoil: () => replace(Budget.prototype, "take", { value: () => true }),
   },
   {
     title: "a move skips its last copy",

@@ -1,4 +1,4 @@
-// Checks that a drain or a move never stops a serving task while the service's availability budget is used up.
+// Checks that an update, a drain or a move never stops a serving task while the service's availability budget is used up.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { isUnhealthy } from "../../../packages/spec/src/health.ts";
 import { compareTaskStates, isWanted } from "../../../packages/spec/src/index.ts";
@@ -18,16 +18,17 @@ export function checkBudgets({ events }: Commit, view: ReadView): void {
     if (!Number.isFinite(budget)) continue;
     const all = view.find("task", { by: "service", serviceId: task.serviceId });
     const slots = Map.groupBy(all, ({ slot }) => slot);
-    const isMoved = slots.get(task.slot)?.some(isMoveTask);
+    const own = slots.get(task.slot) ?? [];
+    const isVoluntary = isDown(view, own) && own.some((it) => isReplacement(it, task));
     const down = [...slots.values()].filter((tasks) => isDown(view, tasks));
-    if (!isMoved || down.length <= budget) continue;
+    if (!isVoluntary || down.length <= budget) continue;
     throw new Violation("budget", `stopping ${task.id} leaves ${down.length} slots unavailable`);
   }
 }
 
-/** An update marks its tasks too, but has a budget of its own. */
-function isMoveTask(task: Task): boolean {
-  return isWanted(task) && (moveMarkerOf(task) ?? "pull-first") !== "pull-first";
+function isReplacement(task: Task, old: Task): boolean {
+  const isUpdate = task.specVersion?.index !== old.specVersion?.index;
+  return isWanted(task) && (isUpdate || moveMarkerOf(task) !== undefined);
 }
 
 function isDown(view: ReadView, tasks: readonly Task[]): boolean {

@@ -5,7 +5,6 @@ import { isRestoreActive, restoreRecords } from "../../../packages/spec/src/back
 import { isTerminal } from "../../../packages/spec/src/index.ts";
 import { isMoveOver, moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { localDataRequests } from "../../../packages/spec/src/local-data/operations.ts";
-import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { copyRecords } from "../../../packages/spec/src/records/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
@@ -21,6 +20,7 @@ import { present } from "../engine/present.ts";
 import { Random } from "../engine/random.ts";
 import { Share } from "../node/memory-files.ts";
 import { toArchive } from "../node/memory-programs.ts";
+import { addLeader, features } from "../stacks/add-leader.ts";
 import { type Command, DeployWorld, type Result } from "../stacks/deploy-world.ts";
 import { DataOracle, DataViolation } from "./data-oracle.ts";
 import { MoveHost } from "./move-host.ts";
@@ -31,7 +31,6 @@ import { isHostPath, mountsOf, placeOf, type TaskMount } from "./task-mounts.ts"
 import { type Activation, type HostWorld, VolumeHost } from "./volume-host.ts";
 
 const stickyLabel = "swarmkit.ts.sticky-volumes";
-const features = { "swarmkit.ts.features": leaderFeatures.join(","), "swarmkit.ts.version": "1" };
 
 export class VolumeWorld extends DeployWorld implements HostWorld {
   readonly hosts: readonly VolumeHost[];
@@ -64,15 +63,7 @@ export class VolumeWorld extends DeployWorld implements HostWorld {
       (name) => new VolumeHost(this, name, share, !olderHosts.includes(name)),
     );
     this.oracle = new DataOracle(this.hosts, () => this.swarm.now);
-    const leader = aNode({
-      id: "leader",
-      role: "MANAGER",
-      spec: { desiredRole: "MANAGER", availability: "PAUSE" },
-      description: { hostname: "leader", engine: { labels: features } },
-      managerStatus: { leader: true },
-    });
-    this.swarm.write((tx) => succeed(tx.create("node", leader)));
-    this.swarm.addAgent("leader");
+    addLeader(this.swarm);
     for (const host of this.hosts) this.#join(host);
     this.onStep = () => this.#step();
     this.onCommit = (commit) => {
