@@ -331,6 +331,14 @@ const cases = {
       "network create --driver macvlan --scope swarm --subnet 192.168.7.0/24 --opt parent=eth0 lan",
     ],
   },
+  "update-waits": {
+    steps: [
+      create("--label swarmkit.ts.cluster=ring --constraint node.id==none", "peer"),
+      create("--label swarmkit.ts.cluster=ring"),
+      "service update --dry-run --force db",
+    ],
+    needsPlan: true,
+  },
   "unfinished-restore": { steps: [create(data), beginSwaps, "service rm db"] },
   "foreign-route": {
     steps: [create("--route a.test:80"), "user add ci --role deployer --stack shop --route a.test"],
@@ -418,7 +426,8 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
   // These swarms have Docker's defaults, under which a risk is a warning.
   const refuses = admissionRules[code].refuses?.replace("risks", "") || undefined;
   const isRefused = refuses !== undefined && !readIntent(request).acceptedCodes.includes(code);
-  const results = example.asksTask ? [current] : [current, await runCommand(example, true)];
+  const results =
+    example.asksTask || example.needsPlan ? [current] : [current, await runCommand(example, true)];
   for (const { exitCode, stderr, writes } of results) {
     expect(stderr.replace("\n  Fix: ", "; ")).toContain(reason);
     if (isRefused) expect([exitCode, writes]).toEqual([1, []]);
@@ -427,7 +436,7 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
         expect.stringMatching(/^Warning: /),
       ]);
   }
-  if (name === "CheckChanges" || name === "AddUser") return;
+  if (name === "CheckChanges" || name === "AddUser" || example.needsPlan) return;
   const refusesAll = refuses === "always" || refuses === "unless-reviewed";
   expect(finding.severity).toBe(refusesAll ? "error" : "warning");
   expect(events.some(({ kind, message }) => kind === "warning" && message.includes(reason))).toBe(

@@ -129,7 +129,10 @@ test.each(listSeeds("1+5"))("seed %i: voluntary stops stay within the budget", a
   }
   world.pullMs = 0;
   for (const node of nodes) world.setPower(node, true);
-  await world.ctl(`node activate ${nodes.join(" ")}`);
+  // A node that reconnects during the command would make it fail with a conflict.
+  await world.wait(10_000);
+  for (const node of nodes.filter((id) => world.view.get("node", id).spec.availability === "DRAIN"))
+    expect(await world.ctl(`node activate ${node}`)).toMatchObject({ exitCode: 0 });
   // Late failures of the last bad version must not be taken for those of the fix.
   await world.wait(90_000);
   const last = await world.deploy("good-99", "--timeout 10m");
