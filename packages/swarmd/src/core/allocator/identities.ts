@@ -9,9 +9,15 @@ import {
   keepsIdentity,
   newIdentity,
 } from "@swarmkit/spec/clusters";
+import { keepIdentityRow, readSetting } from "@swarmkit/spec/defaults";
 import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
 import { slotKey } from "@swarmkit/spec/local-data";
-import { cacheByIdentity, findRecord, findResources } from "@swarmkit/spec/swarm-state";
+import {
+  cacheByIdentity,
+  findCluster,
+  findRecord,
+  findResources,
+} from "@swarmkit/spec/swarm-state";
 import { addressRoleOf, sharesAddress } from "../model/kept-addresses.ts";
 import { findStandIn } from "../records/stand-ins.ts";
 import type { ReadView } from "../store/types.ts";
@@ -52,7 +58,13 @@ export function findInheritance(
   }
   const spec = toSpecOf(task, service);
   const hostname = findHostname(view, spec, task.slot);
-  if (!keepsIdentity(view, spec)) return hostname === "" ? nothing : { ...nothing, hostname };
+  // Only a node knows whether the next image has the replica's VOLUME. A task that starts first cannot share addresses.
+  const isKept =
+    keepsIdentity(view, spec) ||
+    (hostname !== "" &&
+      task.desiredState === "READY" &&
+      readSetting(keepIdentityRow, spec, findCluster(view)?.spec));
+  if (!isKept) return hostname === "" ? nothing : { ...nothing, hostname };
   const siblings = listReplicaTasks(view, task).filter(({ id }) => id !== task.id);
   return { addresses: readAddresses(readIdentity(view, task)), siblings, hostname };
 }
