@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { checkServiceAccess } from "../../../packages/swarmd/src/core/access/service-rules.ts";
+import { aStackService, aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { bank, label, shop, World } from "./ownership-world.ts";
 
 const name = "ab".repeat(32);
@@ -37,4 +39,19 @@ test("an adopted anonymous volume stays with its service, and only its stack may
   expect(sources()).toEqual([""]);
   await world.deploy("shop", named, shop, { volumes });
   expect(sources()).toEqual([name]);
+});
+
+test("a member's volume has a name of its own stack, whatever its marker says", async () => {
+  const world = new World();
+  const user = aUser({ stacks: ["my-app"] });
+  const db = { volumes: ["data:/d"], deploy: { labels: { "swarmkit.ts.cluster": "c" } } };
+  for (const image of ["app:1", "app:2"])
+    await world.deploy("my-app", { db: { ...db, image } }, user, { volumes: { data: {} } });
+  const volumeOptions = { labels: { "swarmkit.ts.member-of": "my" } };
+  const source = "my-app_other-{{.Task.Slot}}";
+  const mounts = [{ type: "VOLUME", source, target: "/d", volumeOptions }];
+  const spec = aStackService("my-app", "bank_data-db", { task: { container: { mounts } } });
+  expect(checkServiceAccess(spec, { user, view: world.view })).toEqual([
+    expect.stringContaining("my-bank_data-db-"),
+  ]);
 });

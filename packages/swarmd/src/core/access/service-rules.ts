@@ -45,7 +45,12 @@ import { containerLabelRules, serviceLabelRules } from "./policy-rules.ts";
 import type { Problems, Scope } from "./scope.ts";
 import { checkSharedNames } from "./shared-networks.ts";
 import { checkRouteClaims, publishedPortRule } from "./stack-claims.ts";
-import { checkKeptVolumes, checkMount, type TaskPlace } from "./volume-rules.ts";
+import {
+  checkKeptVolumes,
+  checkMemberVolumes,
+  checkMount,
+  type TaskPlace,
+} from "./volume-rules.ts";
 
 /** Every container has these unless it drops them, so adding them back grants nothing. */
 const defaultCapabilities =
@@ -235,6 +240,7 @@ export function checkServiceAccess(
   return checkInStack(title, spec, scope, (checked, place) => [
     ...service(checked, { ...place, serviceName: checked.annotations.name }),
     ...checkKeptVolumes(checked.annotations.name, enter(place, "annotations.name")),
+    ...checkMemberVolumes(checked, enter(place, "task.container.mounts")),
     ...checkRouteClaims(checked, place),
     ...checkSharedNames(checked, place),
   ]);

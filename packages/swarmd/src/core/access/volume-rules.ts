@@ -1,7 +1,14 @@
 // The mounts that a deployer may use. Engines know a local volume only by its name, so a stack must own its data.
 
-import type { Driver, Mount, MountVolumeOptions, Service } from "@swarmkit/proto/types";
-import { toKeptPrefix } from "@swarmkit/spec/kept-mounts";
+import type {
+  Driver,
+  Mount,
+  MountVolumeOptions,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
+import { withKeptMounts } from "@swarmkit/spec/data-model";
+import { toKeptPrefix, writtenSourceOf } from "@swarmkit/spec/kept-mounts";
 import { mountMarkers } from "@swarmkit/spec/labels";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
 import { hasDriverSettings } from "@swarmkit/spec/local-data-operations";
@@ -109,6 +116,15 @@ export function checkKeptVolumes(serviceName: string, place: Place): Problems {
     place,
     `a name whose anonymous volumes have data from outside stack ${place.stack} (${serviceName})`,
   );
+}
+
+/** The leader derives a member's volume from a marker and the service's name, which can together spell another stack's. */
+export function checkMemberVolumes(spec: ServiceSpec, place: Place): Problems {
+  const given = new Set(spec.task.container?.mounts.map(({ source }) => source));
+  const at = { ...place, serviceName: spec.annotations.name };
+  return (withKeptMounts(place.view, spec).task.container?.mounts ?? [])
+    .filter((it) => writtenSourceOf(it) !== it.source && !given.has(it.source))
+    .flatMap(({ source }) => checkLocalVolume(source, at));
 }
 
 /** Leaves only the templates whose result the deployer could choose. */

@@ -325,6 +325,7 @@ const kinds = {
     words("autoscale cron hold lease rebalance").map((kind) => [kind, [ofId, "viewer deployer"]]),
   ),
   slot: [ofSlot, "viewer deployer"],
+  identity: [ofSlot, "viewer deployer"],
   move: [ofSlot, "viewer deployer"],
   backupStatus: [ofName, "viewer deployer"],
   backupVerification: [ofName, "viewer deployer"],
