@@ -147,6 +147,35 @@ test("a lost node's task gives up its address to the one that replaces it, and i
   expect(world.running()[0].nodeId).not.toBe(old.nodeId);
 });
 
+test("a task that its engine neither starts nor stops gives up its address too", async () => {
+  const world = await safeWorld();
+  await world.deploy({ web: member(1, {}, { volumes: [] }) });
+  const [[old], first] = [world.running(), world.identities()];
+  const { agent } = world.hostOf(old.nodeId);
+  const { enter } = agent;
+  agent.enter = (task, state) => (task.id === old.id ? enter(task, state) : new Promise(() => {}));
+  await world.ctl("service update -d --force shop_web");
+  await world.wait(5000);
+  world.swarm.write((tx) => {
+    const hung = structuredClone(tx.get("node", old.nodeId));
+    hung.description.engine.labels["swarmkit.ts.fault.engine-hung"] = "";
+    return tx.update("node", hung);
+  });
+  await world.wait(600_000);
+  const next = world.running().find(({ id }) => id !== old.id);
+  expect(first[0]).toContain(` ${next?.networks[0].addresses[0]} `);
+});
+
+test("a replica that has once kept its identity can move with start-first", async () => {
+  const world = await safeWorld();
+  await world.ctl("network create --driver overlay back");
+  const create = "service create --name web --network back --update-order start-first";
+  await world.ctl(`${create} --keep-identity box`);
+  await world.ctl("service update web --label-rm swarmkit.ts.keep-identity");
+  await world.ctl("service move web.1 h3");
+  expect(world.running().map(({ nodeId }) => world.hostOf(nodeId).name)).toEqual(["h3"]);
+});
+
 test("a drain stops both members of its host, but only while the others are a healthy majority", async () => {
   const world = await safeWorld();
   await world.deploy({ redis: member(6) });

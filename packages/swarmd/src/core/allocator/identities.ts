@@ -1,7 +1,7 @@
 // Reads the records of replicas' identities for the allocator. `identity-keeper.ts` writes them.
 
 import type { Network, Resource, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { isTerminal, parseIpv4 } from "@swarmkit/spec";
+import { isTerminal, isWanted, parseIpv4 } from "@swarmkit/spec";
 import {
   findHostname,
   type Identity,
@@ -11,7 +11,7 @@ import {
 } from "@swarmkit/spec/clusters";
 import { keepIdentityRow, readSetting } from "@swarmkit/spec/defaults";
 import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
-import { slotKey } from "@swarmkit/spec/local-data";
+import { moveMarkerOf, slotKey } from "@swarmkit/spec/local-data";
 import {
   cacheByIdentity,
   findCluster,
@@ -58,15 +58,22 @@ export function findInheritance(
   }
   const spec = toSpecOf(task, service);
   const hostname = findHostname(view, spec, task.slot);
-  // Only a node knows whether the next image has the replica's VOLUME. A task that starts first cannot share addresses.
+  // Only a node knows whether the next image has the replica's VOLUME.
   const isKept =
     keepsIdentity(view, spec) ||
     (hostname !== "" &&
-      task.desiredState === "READY" &&
+      !mayStartBeside(view, task) &&
       readSetting(keepIdentityRow, spec, findCluster(view)?.spec));
   if (!isKept) return hostname === "" ? nothing : { ...nothing, hostname };
   const siblings = listReplicaTasks(view, task).filter(({ id }) => id !== task.id);
   return { addresses: readAddresses(readIdentity(view, task)), siblings, hostname };
+}
+
+/** Such a task cannot share addresses: it would wait for the task that stops only once it runs. */
+function mayStartBeside(view: ReadView, task: Task): boolean {
+  if (task.desiredState !== "READY") return true;
+  if (moveMarkerOf(task) === "pull-first") return false;
+  return listReplicaTasks(view, task).some((it) => it.id !== task.id && isWanted(it));
 }
 
 /** Returns the labels of the task, which now has its addresses. */

@@ -5,7 +5,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isOnNode, isTerminal, isWanted } from "@swarmkit/spec";
 import { hasOwnData, identityRecords, keepsIdentity, toMemberName } from "@swarmkit/spec/clusters";
-import { isNodeLost } from "@swarmkit/spec/fitness";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { hasStarted, isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findResources } from "@swarmkit/spec/swarm-state";
@@ -112,7 +112,10 @@ const ranks = { running: 0, starting: 1, lost: 2, waiting: 3, unneeded: 4 } as c
 function rankOf(view: ReadView, task: Task): number {
   const isDue = isOnNode(task) && task.desiredState !== "READY";
   if (isDue && addressRoleOf(task) !== "standby") {
-    const isLost = isNodeLost(view.get("node", task.nodeId)) || moveMarkerOf(task) === "abandoned";
+    const { contact, isDisabled } = judgeFitness(view.get("node", task.nodeId));
+    // An unfit node still stops its running tasks, but a start can hang with the engine.
+    const isHung = isDisabled && task.status.state !== "RUNNING";
+    const isLost = contact === "down" || isHung || moveMarkerOf(task) === "abandoned";
     return isLost && !isWanted(task) ? ranks.lost : ranks.running;
   }
   if (!isWanted(task) || isHeld(task)) return ranks.unneeded;
