@@ -219,6 +219,16 @@ test("a loader sees its replica's hostname and templates, but has none of its DN
   expect([...seen].sort()).toEqual(["mq-1 shop_mq.1 ring", "mq-2 shop_mq.2 ring"]);
 });
 
+test("a restored copy has the hostnames under which the originals have filed their data", async () => {
+  const world = await safeWorld();
+  await world.deploy({ mq: member(2, backup) });
+  world.work(true);
+  await world.ctl("backup run shop_mq");
+  await world.ctl("backup restore shop_mq --as copy");
+  const hostnames = world.running().map(({ spec }) => spec.container.hostname);
+  expect(hostnames).toEqual(["mq-1", "mq-2", "mq-1", "mq-2"]);
+});
+
 test("no restored member runs beside a peer that still has its present data", async () => {
   const world = await safeWorld();
   const names = ["zoo1", "zoo2", "zoo3"];

@@ -19,6 +19,7 @@ import {
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { findHostname, findIdentity, identityRecords } from "@swarmkit/spec/clusters";
 import {
   findDirectoryNode,
   listCopies,
@@ -33,7 +34,7 @@ import { fileEntry, findHomeOf, toDistinctName } from "@swarmkit/spec/directorie
 import { inForce } from "@swarmkit/spec/in-force";
 import { toPlainMount, withMounts } from "@swarmkit/spec/kept-mounts";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import { localVolumesOf, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
+import { localVolumesOf, slotKey, slotOfService, toKeptName } from "@swarmkit/spec/local-data";
 import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
@@ -293,11 +294,27 @@ function createCopy(
       `the copy would use volume ${taken}, which has other data or users; choose another name`,
     );
   tx.create("service", copy);
+  passHostnamesOn(tx, original, copy);
   const stack = stackOf(original);
   removeClaims(tx, listClaims(tx, "service", name));
   if (stack)
     putClaim(tx, { kind: "service", name, stack, creator: tx.author, objectId: id, isLent: true });
   return succeed(copy);
+}
+
+/** A program may have filed its data under its hostname, and would start empty under another. */
+function passHostnamesOn(tx: WriteTransaction, original: Service, copy: Service): void {
+  for (const slot of listAllSlots(tx, copy)) {
+    const [hostname, old] = [
+      findHostname(tx, original.spec, slot),
+      findIdentity(tx, copy.spec, slot),
+    ];
+    if (hostname !== old.hostname)
+      putRecord(tx, identityRecords, slotKey(copy.spec.annotations.name, slot), {
+        ...old,
+        hostname,
+      });
+  }
 }
 
 /** A recovery reports missing volumes at its end, and a drill has no data to lose. */
