@@ -170,9 +170,10 @@ function chooseSubnet(
 }
 
 function listSubnets(addresses: RememberedAddresses | undefined): readonly Subnet[] {
-  return [...(addresses ?? [])].map(([number, text]) =>
+  const subnets = [...(addresses ?? [])].map(([number, text]) =>
     subnetAt(number, Number(text.split("/")[1])),
   );
+  return [...new Map(subnets.map((it) => [it.first, it])).values()];
 }
 
 /** A user who has changed the pools expects a recreated network to follow them. */

@@ -10,6 +10,7 @@ import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { hasStarted, isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findResources } from "@swarmkit/spec/swarm-state";
 import { toMs } from "@swarmkit/spec/text";
+import { isEqual } from "../lib/equal.ts";
 import { addressRoleOf, listKeepable, sharesAddress } from "../model/kept-addresses.ts";
 import { shortIdLength } from "../model/task-dns-names.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
@@ -49,7 +50,8 @@ export class IdentityKeeper implements Component {
       } else if (event.table === "node") {
         for (const replica of [...this.#contested.values()]) this.#arbitrate(replica, store);
       } else if (event.table === "service" && event.kind === "update") {
-        if (event.old.spec === event.object.spec) continue;
+        // Scaling a large service must not read all of its tasks.
+        if (isEqual(event.old.spec.annotations, event.object.spec.annotations)) continue;
         for (const task of store.find("task", { by: "service", serviceId: event.object.id }))
           this.#review(task, store);
       } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store, 0);
