@@ -11,7 +11,7 @@ export {
   newIdentity,
   toMemberName,
 } from "./identity.ts";
-export { clusterOf, findMemberServices, listClusters } from "./members.ts";
+export { clusterOf, findMemberServices, isClusterMember, listClusters } from "./members.ts";
 export {
   drainedFrom,
   explainStranded,

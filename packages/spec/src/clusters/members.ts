@@ -15,6 +15,10 @@ export function clusterOf(spec: ServiceSpec): string | undefined {
   return stack === undefined ? name : `${stack}/${name}`;
 }
 
+export function isClusterMember(service: Pick<Service, "spec"> | undefined): boolean {
+  return service !== undefined && clusterOf(service.spec) !== undefined;
+}
+
 const groupByCluster = cacheByIdentity((services: readonly Service[]) =>
   groupByEach(services, ({ spec }) => [clusterOf(spec) ?? []].flat()),
 );

@@ -3,7 +3,7 @@
 
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { toShortName } from "../clusters/identity.ts";
-import { clusterOf } from "../clusters/members.ts";
+import { isClusterMember } from "../clusters/members.ts";
 import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { toMemberMount, toWrittenMounts, writtenSourceOf } from "./kept-mounts.ts";
@@ -24,7 +24,7 @@ export function withMemberVolumes(
   const given = spec.task.container?.mounts ?? [];
   const written = toWrittenMounts(given);
   const known = [...given, ...earlier].filter((it) => writtenSourceOf(it) !== it.source);
-  const isMember = clusterOf(spec) !== undefined;
+  const isMember = isClusterMember({ spec });
   if (!isMember && known.length === 0) return written;
   const hasFiles = (name = ""): boolean => listCopies(state, name).some(isInUse);
   const isPerMember = (mount: Mount): boolean => {

@@ -1,7 +1,7 @@
 // While a safe update, or a cluster member's, is paused by a failure or waits for a dependency, the instances that it has not
 // reached keep the previous version, so that crashes, lost nodes and scaling cannot spread the new one. Their tasks say which those are.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { clusterOf } from "../clusters/members.ts";
+import { isClusterMember } from "../clusters/members.ts";
 import { isWanted } from "../liveness.ts";
 import { isGlobal } from "../service-mode.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
@@ -18,7 +18,7 @@ export function isSafeUpdateStalled(view: SwarmState, service: Service): boolean
   const { message, state } = updateStatus;
   const isWaiting = state === "UPDATING" && wireTexts.awaitsDependency.parse(message);
   if (state !== "PAUSED" && !isWaiting) return false;
-  return hasSafeUpdates(spec, findCluster(view)?.spec) || clusterOf(spec) !== undefined;
+  return hasSafeUpdates(spec, findCluster(view)?.spec) || isClusterMember(service);
 }
 
 /** `proven` is the service with its previous spec. */

@@ -3,7 +3,7 @@
 import { listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { clusterOf, explainStranded, listStranded } from "@swarmkit/spec/clusters";
+import { clusterOf, explainStranded, isClusterMember, listStranded } from "@swarmkit/spec/clusters";
 import { keyOfSlot, listDataOn, tracksSlots } from "@swarmkit/spec/data-model";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import {
@@ -206,7 +206,7 @@ async function describeTasks(
   if (remaining.length === 0) return [];
   const idPrefixes = [...new Set(remaining.map(({ serviceId }) => serviceId))];
   const own = await client.call("ListServices", { filters: { idPrefixes } });
-  const hasMembers = own.services.some(({ spec }) => clusterOf(spec) !== undefined);
+  const hasMembers = own.services.some(isClusterMember);
   const { services } = hasMembers ? await client.call("ListServices", {}) : own;
   const clusters = new Map(services.map(({ id, spec }) => [id, clusterOf(spec)]));
   const budgetOf = (id: string): string => clusters.get(id) ?? id;
@@ -223,7 +223,7 @@ async function describeTasks(
     // Global tasks and readers of local volumes keep running for the task that could not be moved.
     const stays = service?.spec.global !== undefined || readOnlyVolumesOf(task.spec).length > 0;
     if (node === undefined || (options.hasFailed && stays)) return [];
-    const isMember = service !== undefined && clusterOf(service.spec) !== undefined;
+    const isMember = service !== undefined && isClusterMember(service);
     const staysBehind = isMember && !options.unmoved.includes(keyOfSlot(service, task.slot));
     const tasks = byBudget.get(budgetOf(task.serviceId)) ?? [];
     return [{ text: describeWait(task, { service, node, downNodes, tasks, staysBehind }) }];

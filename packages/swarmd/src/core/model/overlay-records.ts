@@ -22,7 +22,7 @@ import {
   wantedNetworks,
 } from "@swarmkit/spec";
 import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
-import { clusterOf } from "@swarmkit/spec/clusters";
+import { isClusterMember } from "@swarmkit/spec/clusters";
 import { type Admission, judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnhealthy, isUnrouted } from "@swarmkit/spec/health";
 import { dataPathAddressOf, isSticky, privateAddressOf, tunnelKeyOf } from "@swarmkit/spec/overlay";
@@ -192,7 +192,7 @@ export function toCarriedService({ endpoint, id, spec }: Service): CarriedServic
     ports: ports.filter(isOfMesh),
     hostPorts: ports.filter((port) => !isOfMesh(port)),
     sticky: isSticky(spec),
-    isMember: clusterOf(spec) !== undefined,
+    isMember: isClusterMember({ spec }),
     stack: spec.annotations.labels[stackLabel] ?? "",
   };
 }

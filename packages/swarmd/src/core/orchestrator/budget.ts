@@ -10,7 +10,7 @@ import {
   replicasOf,
 } from "@swarmkit/spec";
 import { type BudgetWait, type DownReason, downReasons } from "@swarmkit/spec/budget-wait";
-import { clusterOf, findMemberServices, listMembers } from "@swarmkit/spec/clusters";
+import { findMemberServices, isClusterMember, listMembers } from "@swarmkit/spec/clusters";
 import { findDataNode } from "@swarmkit/spec/data-model";
 import { isInOvertime, isUnhealthy } from "@swarmkit/spec/health";
 import { inForce } from "@swarmkit/spec/in-force";
@@ -69,7 +69,7 @@ export class Budget {
       // Where the parallelism does not hold back the next stop, a bad version must have time to fail.
       const isOnTrial =
         member.updateStatus?.state === "UPDATING" &&
-        (clusterOf(member.spec) !== undefined || this.limit < plan.parallelism);
+        (isClusterMember(member) || this.limit < plan.parallelism);
       const all = view.find("task", { by: "service", serviceId: member.id });
       let isKnownFull: boolean | undefined;
       const isFull: IsFull = (task) => (isKnownFull ??= fillsAllNodes(view, all, task));
@@ -170,7 +170,7 @@ export class Budget {
 /** Returns the services whose replicas share the service's budget, including itself. */
 export function listSharers(view: ReadView, service: Service): readonly Service[] {
   const stored = view.get("service", service.id) ?? service;
-  return clusterOf(stored.spec) === undefined ? [stored] : findMemberServices(view, stored.spec);
+  return isClusterMember(stored) ? findMemberServices(view, stored.spec) : [stored];
 }
 
 /** Adds the services whose changes can make room in the budgets of the given ones. */
@@ -182,7 +182,7 @@ export function listSharerIds(view: ReadView, ids: readonly string[]): readonly 
 export function budgetOf(view: ReadView, service: Service): number {
   const stated = listStated(view, service).map(({ limit }) => limit);
   if (stated.length > 0) return Math.min(...stated);
-  if (clusterOf(service.spec) !== undefined) return 1;
+  if (isClusterMember(service)) return 1;
   // A rollback must be able to go wherever its update has gone.
   const whole = inForce(view, service);
   const update = planUpdate(view, { ...whole, updateStatus: undefined });
@@ -255,8 +255,7 @@ function findClaim(
     if (task === undefined) return undefined;
     const isMoving = wanted.some(isIncoming);
     // A cluster's majority is of all its members, whether or not they have ever run.
-    const counts =
-      isMoving || clusterOf(service.spec) !== undefined || isLoss(view, task, tasks, isFull);
+    const counts = isMoving || isClusterMember(service) || isLoss(view, task, tasks, isFull);
     return counts ? { kind: "down", task, isMoving } : undefined;
   }
   const incoming = wanted.find((task) => isIncoming(task) && !isHeld(task));

@@ -3,7 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { listStranded, noFreeHost } from "@swarmkit/spec/clusters";
+import { isClusterMember, listStranded, noFreeHost } from "@swarmkit/spec/clusters";
 import {
   type DataNode,
   describeLackedFiles,
@@ -56,7 +56,6 @@ import type { AwaitedNodes } from "./awaited-nodes.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
-import { isMember } from "./rules/member-spread.ts";
 import { findSharedNode } from "./shared-place.ts";
 import { findExpiredNodeId } from "./slot-history.ts";
 import { awaitsRepair, findUnfitWait, type WaitContext } from "./unfit-wait.ts";
@@ -318,7 +317,7 @@ function isReconnecting({ status }: Node): boolean {
 }
 
 function describeStranded(task: Task, node: Node, view: ReadView): string | undefined {
-  if (!isMember(view.get("service", task.serviceId)) || moveMarkerOf(task) === "planned")
+  if (!isClusterMember(view.get("service", task.serviceId)) || moveMarkerOf(task) === "planned")
     return undefined;
   if (describeUnavailable(node) !== drainedObstacle) return undefined;
   const isStranded = listStranded(view, node.id).some((it) => it.service.id === task.serviceId);

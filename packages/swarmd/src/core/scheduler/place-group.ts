@@ -4,6 +4,7 @@
 // There are no scores, so a lesser criterion never outvotes a greater one.
 
 import type { Task } from "@swarmkit/proto/types";
+import { isClusterMember } from "@swarmkit/spec/clusters";
 import { isFenced } from "@swarmkit/spec/fencing";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import type { Millis } from "../lib/time.ts";
@@ -13,7 +14,7 @@ import type { Filter } from "./filter.ts";
 import { fitFilter, pressureFilter, resourceFilter } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { PlacementTree } from "./placement-tree.ts";
-import { isMember, MemberSpread } from "./rules/member-spread.ts";
+import { MemberSpread } from "./rules/member-spread.ts";
 import { findExpiredNodeId } from "./slot-history.ts";
 import { findStrategy, seedOf } from "./strategy.ts";
 import { imageKey } from "./task-failures.ts";
@@ -43,7 +44,7 @@ export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonl
 }
 
 function findSpread({ sample, tasks }: TaskGroup, view: ReadView): MemberSpread | undefined {
-  if (!isMember(view.get("service", sample.serviceId))) return undefined;
+  if (!isClusterMember(view.get("service", sample.serviceId))) return undefined;
   const service = findServiceOf(view, sample);
   const slots = [...tasks.ids()].flatMap((id) => view.get("task", id)?.slot ?? []);
   return service && new MemberSpread(view, service, new Set(slots));

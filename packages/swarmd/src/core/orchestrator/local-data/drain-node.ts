@@ -4,7 +4,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
-import { clusterOf, listStranded } from "@swarmkit/spec/clusters";
+import { isClusterMember, listStranded } from "@swarmkit/spec/clusters";
 import { keyOfSlot, tracksSlots } from "@swarmkit/spec/data-model";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { listVersions } from "@swarmkit/spec/in-force";
@@ -89,8 +89,7 @@ function moveTasks(pass: DrainPass, stranded: readonly string[]): DrainWait {
     )
       return undefined;
     // Only a deadline that the user has chosen may cost a cluster its majority.
-    const isExempt =
-      clusterOf(service.spec) !== undefined && !isPolicySet(drainDeadlinePolicy, node.spec);
+    const isExempt = isClusterMember(service) && !isPolicySet(drainDeadlinePolicy, node.spec);
     if (isUrgent || (isOverdue && !isExempt) || hasOnlyGlobal)
       for (const task of tasks) stopFirst(pass, service, task);
     else if (service.spec.replicated !== undefined)

@@ -3,7 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
-import { clusterOf } from "@swarmkit/spec/clusters";
+import { isClusterMember } from "@swarmkit/spec/clusters";
 import {
   findDataNode,
   findLeftPath,
@@ -136,7 +136,7 @@ function findSlotsWithData(view: ReadView, { id: nodeId }: Node): readonly DataS
     .filter(({ spec }) => !isGlobal(spec));
   const isJobOwner = ({ spec }: Service): boolean => isCronJob(spec) || isJob(spec);
   const countWritten = ({ spec }: Service): number => localVolumesOf(spec.task).length;
-  const rankMember = ({ spec }: Service): number => Number(clusterOf(spec) === undefined);
+  const rankMember = (service: Service): number => Number(!isClusterMember(service));
   const hasDataHere = (task: Task): boolean =>
     isWanted(task) &&
     !isHeld(task) &&

@@ -2,7 +2,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { BudgetWait } from "@swarmkit/spec/budget-wait";
-import { clusterOf } from "@swarmkit/spec/clusters";
+import { isClusterMember } from "@swarmkit/spec/clusters";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { Budget } from "../budget.ts";
@@ -89,8 +89,7 @@ export class BudgetGate {
     const spared = findSpared(store, task, slot.instance);
     if (spared.length > 0 && !isPulling(store, task, spared)) this.stalled.add(slot);
     // A replica on a lost node must not fail the update that is waiting for it, which may be a peer's.
-    const isMember = clusterOf(service.spec) !== undefined;
-    const isAwaited = slot.state.name === "waiting" && (isMember || this.isAsking);
+    const isAwaited = slot.state.name === "waiting" && (isClusterMember(service) || this.isAsking);
     if (isAwaited || this.stalled.has(slot)) return now;
     const times = findInstanceTasks(store, slot.instance)
       .filter((it) => (it.id === task.id ? isPlaced(it) : !isWanted(it)))

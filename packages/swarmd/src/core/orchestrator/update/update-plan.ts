@@ -1,6 +1,6 @@
 import type { Service, Task, UpdateConfigFailureAction } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
-import { clusterOf, keepsIdentity } from "@swarmkit/spec/clusters";
+import { isClusterMember, keepsIdentity } from "@swarmkit/spec/clusters";
 import { hasSoleWriter } from "@swarmkit/spec/data-model";
 import { takenOverBy } from "@swarmkit/spec/kept-mounts";
 import { hasStarted } from "@swarmkit/spec/local-data";
@@ -68,7 +68,7 @@ export function planUpdate(view: ReadView, service: Service): UpdatePlan {
     hasBudget:
       service.spec.replicated !== undefined &&
       (isSafe ||
-        isMember(service) ||
+        isClusterMember(service) ||
         maxUnavailablePolicy.label in service.spec.annotations.labels),
   };
 }
@@ -77,12 +77,8 @@ export function planUpdate(view: ReadView, service: Service): UpdatePlan {
 export function stopsFirst(view: ReadView, service: Service, { order }: UpdatePlan): boolean {
   if (order === "STOP_FIRST" || hasSoleWriter(view, service) || hasFixedAddress(service))
     return true;
-  if (isMember(service) || keepsIdentity(view, service.spec)) return true;
+  if (isClusterMember(service) || keepsIdentity(view, service.spec)) return true;
   return isPolicySet(stopAfterPolicy, service.spec) || hasLeases(view, service.id);
-}
-
-function isMember({ spec }: Service): boolean {
-  return clusterOf(spec) !== undefined;
 }
 
 function hasFixedAddress({ spec }: Service): boolean {

@@ -3,6 +3,7 @@
 // rules or a sum of squared task counts, so a rebalance ends, and a second one finds nothing to do.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isClusterMember } from "@swarmkit/spec/clusters";
 import type { Millis } from "../../lib/time.ts";
 import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
 import { listZones } from "../../model/spread-labels.ts";
@@ -11,7 +12,7 @@ import type { Filter } from "../filter.ts";
 import { fitFilter, pressureFilter } from "../filters.ts";
 import type { NodeInfo } from "../node-info.ts";
 import type { NodeSet } from "../node-set.ts";
-import { isMember, MemberSpread } from "../rules/member-spread.ts";
+import { MemberSpread } from "../rules/member-spread.ts";
 import type { PlacementRules } from "../rules/placement-rules.ts";
 import { type Cost, compareCosts, countActive, type RuleFilter } from "../rules/rule-filter.ts";
 import { findStrategy } from "../strategy.ts";
@@ -47,7 +48,7 @@ export function findMove(search: MoveSearch, placement: Placement): Move | undef
   const { nodes, rules } = placement;
   const { filters } = rules.build({ serviceId: service.id, slot: 1 }, { view, nodes }, true);
   const isAnchor = rules.findAnchors(service, { view, nodes });
-  const spread = isMember(service) ? new MemberSpread(view, service) : undefined;
+  const spread = isClusterMember(service) ? new MemberSpread(view, service) : undefined;
   const targets = findTargets(search, placement, filters, spread);
   const costOf = toCostFunction(search, nodes, filters, spread);
   let best: { readonly task: Task; readonly target: NodeInfo; readonly from: Cost } | undefined;

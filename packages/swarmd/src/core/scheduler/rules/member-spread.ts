@@ -1,6 +1,6 @@
 // Spreads the members of a cluster over hosts. The scheduler and the rebalancer compare nodes by the same cost.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { clusterOf, drainedFrom, listMembers } from "@swarmkit/spec/clusters";
+import { drainedFrom, listMembers } from "@swarmkit/spec/clusters";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import { listZones } from "../../model/spread-labels.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -49,10 +49,6 @@ export class MemberSpread {
       passes: ({ node }) => compareCosts(this.costOf(node), least) <= 0,
     };
   }
-}
-
-export function isMember(service: Service | undefined): service is Service {
-  return service !== undefined && clusterOf(service.spec) !== undefined;
 }
 
 /** Keeps a member that a drain has displaced off the other members' hosts, until its node returns or is removed. */
