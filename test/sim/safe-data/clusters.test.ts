@@ -194,6 +194,17 @@ test("a drain stops both members of its host, but only while the others are a he
   ).toEqual(["h2", "h2", "h3", "h3"]);
 });
 
+test("a volume that another service mounts too must be shared or read-only, as the advice says", async () => {
+  const world = await safeWorld();
+  const setup = { image: "setup", volumes: ["data:/certs"] };
+  const refused = await world.deploy({ es: member(), setup }, "shop", 1);
+  expect(refused).toContain("swarmkit.ts.mounts=/a=shared");
+  await world.deploy({ es: member(1, { "swarmkit.ts.mounts": "/a=shared" }), setup });
+  await world.deploy({ es: member(1, {}, { volumes: ["data:/a:ro"] }), setup }, "new");
+  const volumes = world.identities().map((it) => it.split(" ")[2]);
+  expect(volumes).toEqual(["new_data", "new_data", "shop_data", "shop_data"]);
+});
+
 test("a loader sees its replica's hostname and templates, but has none of its DNS names", async () => {
   const world = await safeWorld();
   const labels = {

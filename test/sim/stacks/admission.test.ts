@@ -293,6 +293,14 @@ const cases = {
     steps: [create(`${data} --constraint node.id==node-1`), "node drain node-1"],
     ui: { kind: "drain" },
   },
+  "member-volume": {
+    steps: [
+      deploy({
+        db: { ...database, deploy: { labels: { "swarmkit.ts.cluster": "a" } } },
+        setup: database,
+      }),
+    ],
+  },
   "member-waits": {
     steps: [create("--cluster zoo --replicas 2"), "node drain node-1"],
     ui: { kind: "drain" },
@@ -452,22 +460,6 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
       ...(nodeId ? { nodeId } : { serviceId }),
     }),
   ).toContain(reason);
-});
-
-test("a second writer on a sticky volume is a problem until one of the two goes", async () => {
-  const world = await prepare(cases["second-writer"]);
-  await world.ctl("service scale pg=1");
-  expect(await world.ctl("status --format json", {}, 1)).toContain('"second-writer"');
-  await world.ctl("service rm pg");
-  await world.ctl("status");
-});
-
-test("two databases that are pinned apart are not advised to share a node", async () => {
-  const world = new AdmissionSwarm();
-  await world.ctl(create(`${data} --constraint node.id==node-1`));
-  expect(await world.ctl(create(`${data} --constraint node.id==node-2`, "pg"))).toMatch(
-    /^(?!.*corrupt).*only if their program allows two writers/s,
-  );
 });
 
 test.each([

@@ -23,6 +23,7 @@ import {
 } from "./home-rules.ts";
 import { findUnsavedAutoUpdate, findUnusableAutoUpdate } from "./image-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
+import { findHalfSharedVolumes } from "./member-rules.ts";
 import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
 import {
   findDowngrade,
@@ -210,6 +211,13 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     refuses: "risks",
     key: "volumes",
     service: compareData("shared-directory"),
+  },
+  "member-volume": {
+    summary: "A service mounts a volume of which each member of a cluster has its own",
+    refuses: "unless-accepted",
+    isLenient: true,
+    key: "volumes",
+    service: findHalfSharedVolumes,
   },
   "split-volume": {
     summary: "Services that share a local volume may run on different nodes",

@@ -33,7 +33,7 @@ export const identityRecords: RecordKind<Identity> = defineRecordKind<Identity>(
 
 /** The length limit of a DNS label. */
 const labelCharactersMax = 63;
-const engineSocket = /(^|\/)docker[\w.-]*\.sock$|^(\/var)?\/run\/?$/;
+const engineSocket = /(^|\/)(docker|podman)[\w.-]*\.sock$|^(\/var)?\/run\/?$/;
 
 export function findIdentity(state: SwarmState, spec: ServiceSpec, slot: number): Identity {
   return findRecord(state, identityRecords, slotKey(spec.annotations.name, slot)) ?? newIdentity;
