@@ -34,15 +34,23 @@ export async function ensureCondaProgram(program: CondaProgram): Promise<string>
   if (existsSync(path)) return path;
   say(`Installing ${packages[program]} from conda-forge, once ...`);
   const prefix = `${path}-${process.pid}`;
-  const channel = ["--override-channels", "--channel", "conda-forge"];
-  const create = ["create", "--yes", "--quiet", "--prefix", prefix, ...channel, packages[program]];
   try {
-    await runOrThrow("micromamba", create, { timeoutMs: installTimeoutMs });
+    await installCondaPackages(prefix, [packages[program]]);
     renameSync(realpathSync(join(prefix, "bin", program)), path);
   } finally {
     rmSync(prefix, { recursive: true, force: true });
   }
   return path;
+}
+
+/** Creates an environment in the directory `prefix`. `words` are packages and flags for micromamba. */
+export async function installCondaPackages(
+  prefix: string,
+  words: readonly string[],
+): Promise<void> {
+  const channel = ["--override-channels", "--channel", "conda-forge"];
+  const create = ["create", "--yes", "--quiet", "--prefix", prefix, ...channel, ...words];
+  await runOrThrow("micromamba", create, { timeoutMs: installTimeoutMs });
 }
 
 function pathOf(program: CondaProgram): string {

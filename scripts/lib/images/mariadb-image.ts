@@ -11,12 +11,18 @@ if [ ! -d /var/lib/mysql/mysql ]; then
   until mariadb -e 'DO 0'; do sleep 1; done
   random=$(cat /proc/sys/kernel/random/uuid)
   printf '[client]\\nuser=healthcheck\\npassword=%s\\n' "$random" > /var/lib/mysql/.my-healthcheck.cnf
-  [ -z "\${MARIADB_USER-}" ] || mariadb -e "CREATE USER $MARIADB_USER IDENTIFIED BY '$MARIADB_PASSWORD'"
+  [ -z "\${MARIADB_PASSWORD_FILE-}" ] || MARIADB_PASSWORD=$(cat "$MARIADB_PASSWORD_FILE")
+  [ -z "\${MARIADB_USER-}" ] || mariadb -e "CREATE USER $MARIADB_USER IDENTIFIED BY '$MARIADB_PASSWORD';
+    GRANT ALL ON $MARIADB_DATABASE.* TO $MARIADB_USER"
   mariadb -e "CREATE DATABASE $MARIADB_DATABASE; CREATE USER healthcheck@localhost IDENTIFIED BY '$random';
     SET PASSWORD = PASSWORD('$(cat "$MARIADB_ROOT_PASSWORD_FILE")'); SHUTDOWN"
   wait
 fi
 exec mariadbd --user=mysql
+`;
+
+const healthcheck = `#!/bin/sh
+exec mariadb --defaults-file=/var/lib/mysql/.my-healthcheck.cnf -h 127.0.0.1 -e 'DO 0'
 `;
 
 export function buildMariadbImage(): Promise<ImportOptions> {
@@ -30,7 +36,7 @@ install -d -o mysql -g mysql /run/mysqld /var/lib/mysql
 printf '[mariadbd]\\ndatadir=/var/lib/mysql\\n' > /etc/mysql/my.cnf
 rm -rf /usr/lib/*/perl* /usr/share/perl*
 `,
-    files: { "/entrypoint.sh": entrypoint },
+    files: { "/entrypoint.sh": entrypoint, "/usr/local/bin/healthcheck.sh": healthcheck },
     changes: ['CMD ["sh", "/entrypoint.sh"]'],
   });
 }
