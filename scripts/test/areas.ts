@@ -58,11 +58,12 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   networks: area(
     `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kept-identity kernel-checksum nat* overlay-*
-     rented-hosts restarts steady-calls`,
+     redis-cluster rented-hosts restarts steady-calls`,
     core("allocator endpoints network"),
     shell("worker/network"),
     spec("addresses clusters overlay"),
     swarmctl("commands/network"),
+    ["examples/apps/redis-cluster/"],
   ),
   DNS: area(
     "dns-* host-networking name-resolution own-hostname rented-hosts shop",
