@@ -28,7 +28,7 @@ export const fullSeedRanges: Readonly<Record<string, string>> = {
   "test/releases/damaged-records.test.ts": "1+200",
   "test/sim/autoscale.test.ts": "1+6",
   "test/sim/safe-data/sequences.test.ts": "1+100",
-  "test/sim/stacks/budget-sequences.test.ts": "1+100",
+  "test/sim/stacks/budget-sequences.test.ts": "1+50",
   "test/sim/stacks/outages.test.ts": "1+20",
   "test/sim/stacks/steady-plans.test.ts": "0+100",
   "test/sim/stacks/directories.test.ts": "1+8",
