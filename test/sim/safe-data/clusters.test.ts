@@ -205,6 +205,75 @@ test("a volume that another service mounts too must be shared or read-only, as t
   expect(volumes).toEqual(["new_data", "new_data", "shop_data", "shop_data"]);
 });
 
+test("an identity follows its data to another service name and another stack", async () => {
+  const world = await safeWorld();
+  const deploy = (stack: string, name: string) => {
+    const file = {
+      services: { [name]: { ...member(), deploy: {} } },
+      volumes: { data: { name: "q" } },
+    };
+    const line = `stack deploy --prune --resolve-image never ${stack}`;
+    return world.ctl(line, { "compose.yaml": JSON.stringify(file) });
+  };
+  await deploy("shop", "mq");
+  const first = world.identities();
+  for (const name of ["broker", "mq"]) {
+    await deploy("shop", name);
+    expect(world.identities()).toEqual(first);
+  }
+  await world.ctl("stack rm shop");
+  await deploy("store", "mq");
+  expect(world.identities().map(withoutAddress)).toEqual(["shop-mq-1 q"]);
+});
+
+test("a restore from another service's backup names the hostname that it was made under", async () => {
+  const world = await safeWorld();
+  const db = { ...member(), deploy: { labels: backup } };
+  for (const stack of ["old", "new"]) await world.deploy({ db }, stack);
+  world.work(true);
+  await world.ctl("backup run old_db");
+  expect(await world.ctl("backup restore old_db")).not.toContain("hostname");
+  expect(await world.ctl("backup restore new_db --from old_db")).toContain("hostname old-db-1");
+});
+
+test("a server grows into a cluster by following the advice", async () => {
+  const world = await safeWorld();
+  await world.deploy({ mq: { ...member(), deploy: {} } });
+  world.work(true);
+  const refused = await world.deploy({ mq: member(3) }, "shop", 1);
+  expect(refused).toMatch(/^(?!.*=shared;).*as a second service with the label/s);
+  const services = { mq: member(), more: member(2, {}, { volumes: ["more:/a"] }) };
+  const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {}, more: {} } }) };
+  await world.ctl("stack deploy --resolve-image never shop", files);
+  expect(world.identities().map(withoutAddress)).toEqual([
+    "more-1 shop_more-more-1",
+    "more-2 shop_more-more-2",
+    "shop-mq-1 shop_data",
+  ]);
+});
+
+test("a member that is scaled to zero counts as down", async () => {
+  const world = await safeWorld();
+  await world.deploy({ zoo1: member(), zoo2: member(), zoo3: member() });
+  await world.ctl("service scale shop_zoo2=0");
+  const before = world.running().map(({ id }) => id);
+  expect(await world.ctl("service update --force shop_zoo1", {}, 7)).toContain("shop_zoo2.1");
+  expect(world.running().map(({ id }) => id)).toEqual(before);
+  await world.ctl("service scale shop_zoo2=1");
+  await world.wait(60_000);
+  expect(world.running()[0].id).not.toBe(before[0]);
+});
+
+test("a stack that has only a scratch directory in common with a removed one does not replace it", async () => {
+  const world = await safeWorld();
+  const labels = { "swarmkit.ts.mounts": "/a=scratch" };
+  const cli = { image: "box", volumes: ["/srv/files:/a"], deploy: { labels } };
+  await world.deploy({ cli: { ...cli, volumes: [...cli.volumes, "/b"] }, db: member() }, "old");
+  world.work(true);
+  await world.ctl("stack rm old");
+  await world.deploy({ cli, store: member() }, "new");
+});
+
 test("a loader sees its replica's hostname and templates, but has none of its DNS names", async () => {
   const world = await safeWorld();
   const labels = {

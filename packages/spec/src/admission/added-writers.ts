@@ -26,6 +26,7 @@ import { isJob } from "../service-mode.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
+import { adviseMembers, adviseSharing } from "./advise-writers.ts";
 import { listAliases } from "./export-aliases.ts";
 import { startToMeet } from "./meeting-writers.ts";
 import {
@@ -111,10 +112,6 @@ function listWritten(spec: ServiceSpec, proposal: Proposal): readonly Mount[] {
   return isRun(spec) ? [] : listUnshared(spec, proposal);
 }
 
-export function adviseSharing(mount: Mount): string {
-  return `if the program is made for that, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=shared`;
-}
-
 function isPerSlot(mount: Mount): boolean {
   return slotTemplate.test(hostPathOf(mount) || mount.source);
 }
@@ -194,7 +191,9 @@ function findAddedReplicas(
       code: "second-writer",
       place: targetOf(mount),
       reason: `${after.global ? "each node's task" : `${count} ${several}`} of ${name} would write to ${describeSource(mount)}, and two writers can corrupt the data${apart}`,
-      remedy: `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one ${one}${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `${hostPathOf(mount) ? "; if they only read it, mount it read-only" : ""}; ${adviseSharing(mount)}`}`,
+      remedy:
+        adviseMembers(after, mount) ??
+        `${isUnanswered(mount, proposal.facts) ? "no node has said whether that is a share, so try again, or " : ""}run one ${one}${isNew ? `, or give each its own with ${own}` : ""}${savesDump(after) ? "" : `${hostPathOf(mount) ? "; if they only read it, mount it read-only" : ""}; ${adviseSharing(mount)}`}`,
       // A service that is saved as a dump is a database server, which never survives that.
       destroys: countBefore === 1 && savesDump(after),
       // Under Docker's defaults, a service that starts with several replicas usually means each node to have its own data.

@@ -3,7 +3,8 @@
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { cronOverlapPolicy, isCronJob } from "../policies/cron-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
-import { adviseSharing, listUnshared } from "./added-writers.ts";
+import { listUnshared } from "./added-writers.ts";
+import { adviseSharing } from "./advise-writers.ts";
 import { describeSource, sourceOf, targetOf } from "./mounted-data.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
 import type { DataChange } from "./risks.ts";

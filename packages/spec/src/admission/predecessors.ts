@@ -4,7 +4,8 @@ import { getCodec } from "@swarmkit/proto";
 import type { Mount, Resource, Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { hasReplicas } from "../local-data/anonymous-volumes.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
-import { addKeptMounts, keptOriginOf } from "../local-data/kept-mounts.ts";
+import { addKeptMounts, keptOriginOf, withMounts } from "../local-data/kept-mounts.ts";
+import { roleOf } from "../local-data/protection.ts";
 import { unmountedRecords } from "../local-data/records.ts";
 import { listCopies } from "../local-data/volume-index.ts";
 import { listContainers } from "../pods/members.ts";
@@ -219,7 +220,10 @@ export function listLike(spec: ServiceSpec, proposal: Proposal): readonly Servic
 }
 
 function continues(spec: ServiceSpec, old: Service, proposal: Proposal): boolean {
-  return programOf(old.spec.task) === programOf(spec.task) && sharesData(spec, old.spec, proposal);
+  // Unrelated stacks can use one scratch directory.
+  const lasting = mountsOf(old.spec).filter((it) => roleOf(old.spec, it) !== "scratch");
+  const data = { ...old.spec, task: withMounts(old.spec.task, lasting) };
+  return programOf(old.spec.task) === programOf(spec.task) && sharesData(spec, data, proposal);
 }
 
 /** A stack has been renamed if one of its new services continues a service of another. */

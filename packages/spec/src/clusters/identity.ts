@@ -1,17 +1,26 @@
 // A replica's identity is the hostname and the overlay addresses that all of its tasks have (docs/inside/networks.md).
 
-import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, Resource, ServiceSpec } from "@swarmkit/proto/types";
 import { hashId } from "../fnv.ts";
 import { readLabel, resourceKinds } from "../labels.ts";
 import { hasStickyVolumes, listDataMounts } from "../local-data/local-volumes.ts";
 import { roleOf } from "../local-data/protection.ts";
 import { slotKey } from "../local-data/records.ts";
+import { slotOfService, toVolumeMount } from "../local-data/volume-mounts.ts";
 import { keepIdentityRow, readSetting } from "../policies/defaults.ts";
 import { clusterPolicy, keepIdentityPolicy } from "../policies/member-policies.ts";
 import { isPolicySet, type Labeled, readPolicy } from "../policies/policy.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { stackOf } from "../stack/labels.ts";
-import { findCluster, findRecord, type SwarmState } from "../swarm-state.ts";
+import {
+  cacheByIdentity,
+  findCluster,
+  findRecord,
+  findResources,
+  groupByEach,
+  keyOf,
+  type SwarmState,
+} from "../swarm-state.ts";
 
 /** Keyed by service name and slot, because it outlasts its service, as the replica's data does. */
 export interface Identity {
@@ -21,9 +30,11 @@ export interface Identity {
   readonly addresses: readonly string[];
   /** The latest services of this name. The task of a removed one may still be stopping. */
   readonly serviceIds: readonly string[];
+  /** Hashes of the names of its volumes and directories, by which a renamed service finds the record. */
+  readonly data: readonly string[];
 }
 
-export const newIdentity: Identity = { hostname: "", addresses: [], serviceIds: [] };
+export const newIdentity: Identity = { hostname: "", addresses: [], serviceIds: [], data: [] };
 
 export const identityRecords: RecordKind<Identity> = defineRecordKind<Identity>(
   resourceKinds.identity,
@@ -36,7 +47,41 @@ const labelCharactersMax = 63;
 const engineSocket = /(^|\/)(docker|podman)[\w.-]*\.sock$|^(\/var)?\/run\/?$/;
 
 export function findIdentity(state: SwarmState, spec: ServiceSpec, slot: number): Identity {
-  return findRecord(state, identityRecords, slotKey(spec.annotations.name, slot)) ?? newIdentity;
+  return findRecord(state, identityRecords, findIdentityKey(state, spec, slot)) ?? newIdentity;
+}
+
+/** An identity belongs to its data, so a new service that mounts the data of a removed one continues that one's record. */
+export function findIdentityKey(state: SwarmState, spec: ServiceSpec, slot: number): string {
+  const key = slotKey(spec.annotations.name, slot);
+  const own = findRecord(state, identityRecords, key);
+  const isInUse = ({ serviceIds }: Identity): boolean =>
+    serviceIds.some((id) => state.get("service", id));
+  if (own !== undefined && isInUse(own)) return key;
+  const data = hashData(spec, slot);
+  // An adoption writes a record before any service has had it.
+  if (
+    data.length === 0 ||
+    own?.serviceIds.length === 0 ||
+    data.some((it) => own?.data.includes(it))
+  )
+    return key;
+  const byData = groupByData(findResources(state, identityRecords));
+  const keys = data
+    .flatMap((it) => byData.get(it) ?? [])
+    .filter((it) => !isInUse(identityRecords.read(it)))
+    .map((it) => keyOf(identityRecords, it));
+  // Several services of a renamed stack may have had the same data.
+  return keys.find((it) => it.endsWith(`_${slotKey(toShortName(spec), slot)}`)) ?? keys[0] ?? key;
+}
+
+const dataOf = cacheByIdentity((resource: Resource) => identityRecords.read(resource).data);
+const groupByData = cacheByIdentity((all: readonly Resource[]) => groupByEach(all, dataOf));
+
+export function hashData(spec: ServiceSpec, slot: number): readonly string[] {
+  const user = slotOfService({ id: "", spec }, slot);
+  return listOwnData(spec)
+    .flatMap(({ source }) => toVolumeMount(source, true, user)?.name ?? [])
+    .map((name) => hashId(name).toString(36));
 }
 
 export function keepsIdentity(state: SwarmState, spec: ServiceSpec): boolean {
@@ -50,7 +95,11 @@ export function keepsIdentity(state: SwarmState, spec: ServiceSpec): boolean {
 
 /** Whether the replicas write data that is not meant to have several writers. */
 export function hasOwnData(spec: ServiceSpec): boolean {
-  return listDataMounts(spec, true).some((mount) => roleOf(spec, mount) !== "shared");
+  return listOwnData(spec).length > 0;
+}
+
+function listOwnData(spec: ServiceSpec): readonly Mount[] {
+  return listDataMounts(spec, true).filter((mount) => roleOf(spec, mount) !== "shared");
 }
 
 /**

@@ -4,6 +4,8 @@ export { clusterPolicy, keepIdentityPolicy } from "../policies/member-policies.t
 export {
   findHostname,
   findIdentity,
+  findIdentityKey,
+  hashData,
   hasOwnData,
   type Identity,
   identityRecords,

@@ -19,7 +19,14 @@ export interface BudgetWait {
   readonly services: readonly string[];
 }
 
-const lasting: readonly DownReason[] = ["lostNode", "lostData", "stopped", "unhealthy", "failing"];
+const lasting: readonly DownReason[] = [
+  "lostNode",
+  "lostData",
+  "stopped",
+  "scaledDown",
+  "unhealthy",
+  "failing",
+];
 
 export function withBudgetWait(message: string, wait: BudgetWait | undefined): string {
   const [start = message] = wireTexts.awaitsReplica.parse(message) ?? [];
@@ -44,9 +51,12 @@ export function describeBudgetWait({ replica, why }: BudgetWait): string {
   return `another replica can stop only when ${replica} is available, but it ${why}`;
 }
 
-export function adviseOnBudgetWait({ needed, replica, services }: BudgetWait): string {
+export function adviseOnBudgetWait({ needed, replica, services, why }: BudgetWait): string {
   const raise = services.map(
     (name) => `'swarmctl service update -d ${formatShellLine([name])} --max-unavailable ${needed}'`,
   );
-  return `the update continues by itself when ${replica} is back (see 'swarmctl task why ${formatShellLine([replica])}'); if the application can run with ${needed} replicas down, run ${raise.join(" and ")}`;
+  const way = downReasons.scaledDown.parse(why)
+    ? "scale its service up, or remove that service if it has left the cluster"
+    : `see 'swarmctl task why ${formatShellLine([replica])}'`;
+  return `the update continues by itself when ${replica} is back (${way}); if the application can run with ${needed} replicas down, run ${raise.join(" and ")}`;
 }

@@ -108,6 +108,7 @@ export const downReasons = {
   lostNode: define("^is on {}, which is down") as WireText,
   lostData: define("^waits for node {}") as WireText,
   stopped: define("^has stopped, and will not be restarted") as WireText,
+  scaledDown: define("^has been scaled to 0") as WireText,
   unhealthy: define("^is unhealthy") as WireText,
   failing: define("^keeps failing") as WireText,
   pending: define("^cannot start: {}") as WireText,

@@ -4,6 +4,7 @@ import type { Network, Resource, Service, ServiceSpec, Task } from "@swarmkit/pr
 import { isTerminal, isWanted, parseIpv4 } from "@swarmkit/spec";
 import {
   findHostname,
+  findIdentity,
   type Identity,
   identityRecords,
   keepsIdentity,
@@ -65,8 +66,9 @@ export function findInheritance(
       !mayStartBeside(view, task) &&
       readSetting(keepIdentityRow, spec, findCluster(view)?.spec));
   if (!isKept) return hostname === "" ? nothing : { ...nothing, hostname };
-  const siblings = listReplicaTasks(view, task).filter(({ id }) => id !== task.id);
-  return { addresses: readAddresses(readIdentity(view, task)), siblings, hostname };
+  const identity = findIdentity(view, spec, task.slot);
+  const siblings = listReplicaTasks(view, task, identity).filter(({ id }) => id !== task.id);
+  return { addresses: readAddresses(identity), siblings, hostname };
 }
 
 /** Such a task cannot share addresses: it would wait for the task that stops only once it runs. */
@@ -95,8 +97,12 @@ export function readIdentity(view: ReadView, replica: Replica): Identity {
   return findRecord(view, identityRecords, keyOfReplica(replica)) ?? newIdentity;
 }
 
-export function listReplicaTasks(view: ReadView, replica: Replica): readonly Task[] {
-  const serviceIds = new Set([replica.serviceId, ...readIdentity(view, replica).serviceIds]);
+export function listReplicaTasks(
+  view: ReadView,
+  replica: Replica,
+  identity: Identity = readIdentity(view, replica),
+): readonly Task[] {
+  const serviceIds = new Set([replica.serviceId, ...identity.serviceIds]);
   return [...serviceIds].flatMap((serviceId) =>
     view.find("task", { by: "slot", serviceId, slot: replica.slot }),
   );

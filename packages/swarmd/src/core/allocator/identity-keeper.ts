@@ -4,7 +4,15 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isOnNode, isTerminal, isWanted } from "@swarmkit/spec";
-import { hasOwnData, identityRecords, keepsIdentity, toMemberName } from "@swarmkit/spec/clusters";
+import {
+  findIdentity,
+  findIdentityKey,
+  hashData,
+  hasOwnData,
+  identityRecords,
+  keepsIdentity,
+  toMemberName,
+} from "@swarmkit/spec/clusters";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { hasStarted, isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
@@ -15,7 +23,7 @@ import { addressRoleOf, listKeepable, sharesAddress } from "../model/kept-addres
 import { shortIdLength } from "../model/task-dns-names.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import { compareByCreation } from "../model/task-time.ts";
-import { putRecord } from "../records/records.ts";
+import { putRecord, removeRecord } from "../records/records.ts";
 import { changesReplaceAfter } from "../records/slot-data.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";
@@ -47,8 +55,11 @@ export class IdentityKeeper implements Component {
     for (const event of events) {
       if (event.table === "task") {
         if (this.#concerns(event.object)) this.#review(event.object, store);
+        // A renamed service's task waits for one that has another key.
+        if (this.#contested.size > 0 && !store.get("service", event.object.serviceId))
+          this.#arbitrateAll(store);
       } else if (event.table === "node") {
-        for (const replica of [...this.#contested.values()]) this.#arbitrate(replica, store);
+        this.#arbitrateAll(store);
       } else if (event.table === "service" && event.kind === "update") {
         // Scaling a large service must not read all of its tasks.
         if (isEqual(event.old.spec.annotations, event.object.spec.annotations)) continue;
@@ -84,6 +95,10 @@ export class IdentityKeeper implements Component {
     }
     if (addressRoleOf(task) !== undefined || this.#contested.has(keyOfReplica(task)))
       this.#arbitrate(task, store);
+  }
+
+  #arbitrateAll(store: Batch): void {
+    for (const replica of [...this.#contested.values()]) this.#arbitrate(replica, store);
   }
 
   /** Of the tasks that share an address, the one with the best rank is active. The dispatcher starts no other. */
@@ -155,11 +170,13 @@ function findSource(tasks: readonly Task[], hasRecord: boolean): Task | undefine
 }
 
 function recordIdentity(store: Batch, replica: Replica, service: Service): void {
-  const old = readIdentity(store, replica);
-  const isKnown = old.serviceIds.includes(service.id);
+  const isKnown = readIdentity(store, replica).serviceIds.includes(service.id);
   const tasks = store.find("task", { by: "slot", serviceId: service.id, slot: replica.slot });
   const source = findSource(tasks, isKnown);
   if (source === undefined) return;
+  const spec = toSpecOf(source, service);
+  const [key, oldKey] = [keyOfReplica(replica), findIdentityKey(store, spec, replica.slot)];
+  const old = findIdentity(store, spec, replica.slot);
   const current = listKeepable(source).map(
     ({ addresses: [address = ""], network }) =>
       [network?.spec.annotations.name ?? "", address] as const,
@@ -170,8 +187,12 @@ function recordIdentity(store: Batch, replica: Replica, service: Service): void 
     hostname: hostnameOf(source, service) || old.hostname,
     addresses: formatAddresses([...current, ...others.slice(0, networksMax)]),
     serviceIds: isKnown ? old.serviceIds : [...old.serviceIds.slice(-1), service.id],
+    data: hashData(spec, replica.slot),
   };
-  store.update((tx) => putRecord(tx, identityRecords, keyOfReplica(replica), record));
+  store.update((tx) => {
+    if (oldKey !== key) removeRecord(tx, identityRecords, oldKey);
+    putRecord(tx, identityRecords, key, record);
+  });
 }
 
 /** A container's ID is a poor name, which only data can have come to depend on. */

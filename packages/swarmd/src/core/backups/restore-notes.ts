@@ -1,6 +1,6 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { BackupEntry, Service } from "@swarmkit/proto/types";
 import {
   isRestoreActive,
   isRestoreWatched,
@@ -9,10 +9,10 @@ import {
   restoreRecords,
   type SlotHost,
 } from "@swarmkit/spec/backups";
-import { findMemberServices } from "@swarmkit/spec/clusters";
+import { findHostname, findMemberServices, identityRecords } from "@swarmkit/spec/clusters";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
-import { isOnNode, slotOfService } from "@swarmkit/spec/local-data";
+import { isOnNode, slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findRecord } from "@swarmkit/spec/swarm-state";
@@ -101,6 +101,21 @@ export function describeReplacement({ view, service, restore }: RestoreRequest):
     ];
   });
   return [...new Set([...notes, describeLoneMember(view, service)].flatMap((it) => it || []))];
+}
+
+/** Files from another service's backup may be filed under that service's hostname. */
+export function describeOtherHostname(
+  { view, service }: RestoreRequest,
+  backup: BackupEntry,
+  slot: number,
+): readonly string[] {
+  const { hostname: saved = "" } =
+    findRecord(view, identityRecords, slotKey(backup.service, slot)) ?? {};
+  const isStated = service.spec.task.container?.hostname !== "";
+  if (isStated || ["", findHostname(view, service.spec, slot)].includes(saved)) return [];
+  return [
+    `${keyOfSlot(service, slot)} does not have the hostname ${saved}, under which this backup was made; if its program files data under its hostname, as RabbitMQ does, it starts empty until you set that hostname`,
+  ];
 }
 
 /** That repairs one member, but is rarely what a user means who wants earlier data back. */

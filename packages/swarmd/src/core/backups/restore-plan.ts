@@ -29,6 +29,7 @@ import { obstacle } from "./backup-plan.ts";
 import { describeUnmatched, matchArchives } from "./restore-archives.ts";
 import { listStandIns, matchDump } from "./restore-dumps.ts";
 import { NodeChoice } from "./restore-nodes.ts";
+import { describeOtherHostname } from "./restore-notes.ts";
 import { acceptsGaps, listAllVolumes } from "./restore-requests.ts";
 import type { Load, RestoreRequest, Wanted } from "./restore-types.ts";
 import { asRunning, describeNested, describeObstacle, findRunningTask } from "./saved-data.ts";
@@ -96,6 +97,7 @@ export function planLoad(request: RestoreRequest, backup: BackupEntry): Outcome<
     const dump = file && { file, words, standIns: listStandIns(request, host.value, wanted.value) };
     assignments.push({ ...replica, host: host.value, wanted: wanted.value, dump });
     notes.push(...describeUnmatched(request, slot, archives, wanted.value));
+    if (file === undefined) notes.push(...describeOtherHostname(request, backup, slot));
   }
   const merges = describeMerges(assignments);
   if (merges.length > 0 && !restore.isForced)

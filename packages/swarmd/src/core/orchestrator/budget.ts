@@ -10,7 +10,12 @@ import {
   replicasOf,
 } from "@swarmkit/spec";
 import { type BudgetWait, type DownReason, downReasons } from "@swarmkit/spec/budget-wait";
-import { findMemberServices, isClusterMember, listMembers } from "@swarmkit/spec/clusters";
+import {
+  findIdentity,
+  findMemberServices,
+  isClusterMember,
+  listMembers,
+} from "@swarmkit/spec/clusters";
 import { findDataNode } from "@swarmkit/spec/data-model";
 import { isInOvertime, isUnhealthy } from "@swarmkit/spec/health";
 import { inForce } from "@swarmkit/spec/in-force";
@@ -20,6 +25,7 @@ import { maxUnavailablePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/s
 import { placeName } from "@swarmkit/spec/problems";
 import { nodeName, serviceName } from "@swarmkit/spec/text";
 import { earliest, type Millis } from "../lib/time.ts";
+import { newTask } from "../model/new-task.ts";
 import { compareByCreation, statusTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
 import { isTaskDirtyIn } from "./dirty-slots.ts";
@@ -71,6 +77,8 @@ export class Budget {
         member.updateStatus?.state === "UPDATING" &&
         (isClusterMember(member) || this.limit < plan.parallelism);
       const all = view.find("task", { by: "service", serviceId: member.id });
+      if (member.id !== service.id && isSwitchedOff(view, member))
+        this.#add({ kind: "down", task: toStoppedTask(member), isMoving: false });
       let isKnownFull: boolean | undefined;
       const isFull: IsFull = (task) => (isKnownFull ??= fillsAllNodes(view, all, task));
       for (const tasks of Map.groupBy(all, ({ slot }) => slot).values()) {
@@ -99,10 +107,11 @@ export class Budget {
     const [view, service] = [this.#view, this.#service];
     if (isUpdateUnderWay(service) || listStated(view, service).length > 0) return false;
     const members = listMembers(view, service);
-    const elsewhere = members.filter((it) => it.nodeId !== nodeId);
+    const lost = members
+      .filter((it) => it.nodeId === nodeId)
+      .map((it) => keyOf({ serviceId: it.service.id, slot: it.slot }));
     return (
-      2 * elsewhere.length > members.length &&
-      !elsewhere.some((it) => this.#claims.has(keyOf({ serviceId: it.service.id, slot: it.slot })))
+      2 * lost.length < members.length && [...this.#claims.keys()].every((it) => lost.includes(it))
     );
   }
 
@@ -211,6 +220,18 @@ function listStated(view: ReadView, service: Service): { member: Service; limit:
   });
 }
 
+/** The application still counts a member that has been scaled to zero. */
+function isSwitchedOff(view: ReadView, member: Service): boolean {
+  return (
+    replicasOf(member) === 0 && findIdentity(view, member.spec, 1).serviceIds.includes(member.id)
+  );
+}
+
+function toStoppedTask(service: Service): Task {
+  const task = newTask({ id: "", service, cluster: undefined, slot: 1, nodeId: "", now: 0 });
+  return { ...task, desiredState: "SHUTDOWN" };
+}
+
 function keyOf({ serviceId, slot }: Pick<Instance, "serviceId" | "slot">): string {
   return instanceKey({ serviceId, slot, nodeId: "" });
 }
@@ -312,7 +333,7 @@ function explainClaim(
   const { nodeId, serviceId, slot, status } = task;
   const tasks = view.find("task", { by: "slot", serviceId, slot });
   const node = view.get("node", nodeId);
-  if (!isWanted(task)) return { reason: "stopped" };
+  if (!isWanted(task)) return { reason: task.id === "" ? "scaledDown" : "stopped" };
   if (node && isNodeLost(node)) return { reason: "lostNode", detail: nodeName(node) };
   if (node && isSilent(view, task)) return { reason: "silentNode", detail: nodeName(node) };
   if (isAwaitingLostNode(task))
