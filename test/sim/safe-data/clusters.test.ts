@@ -112,6 +112,7 @@ test("switching the defaults keeps a replica's hostname, in both directions", as
   await world.ctl("cluster update --defaults docker");
   await world.ctl("service update --force shop_db");
   expect(world.running()[0].spec.container.hostname).toBe(id.slice(0, 12));
+  expect(await world.ctl("stack rm shop")).toContain(`hostname: "${id.slice(0, 12)}"`);
 });
 
 test.each([
@@ -274,6 +275,41 @@ test("a stack that has only a scratch directory in common with a removed one doe
   await world.deploy({ cli, store: member() }, "new");
 });
 
+test("a cluster that has lost one host is told to replace that member, and keeps its later writes", async () => {
+  const world = await safeWorld();
+  await world.deploy({ mq: member(3, backup) });
+  world.work(true);
+  await world.ctl("backup run shop_mq");
+  const { slot } = world.running().find(({ nodeId }) => world.hostOf(nodeId).name === "h3");
+  const first = world.identities();
+  await world.do("power-off h3");
+  await world.wait(60_000);
+  const survivors = world.running().map(({ id }) => id);
+  const move = `service move shop_mq.${slot} NODE --no-copy`;
+  const texts = [
+    await world.ctl("status", {}, 1),
+    await world.ctl("backup restore shop_mq --node h2", {}, 1),
+  ];
+  for (const text of texts) expect(text).toMatch(new RegExp(`^(?!.*then restore).*${move}`, "s"));
+  expect(await world.ctl("service update --force shop_mq", {}, 7)).toMatch(
+    /^(?!.*--max-unavailable).*cost the cluster its majority/s,
+  );
+  expect(world.running().map(({ id }) => id)).toEqual(survivors);
+  await world.ctl(`--accept-risk drop:shop_mq:/a ${move.replace("NODE", "h2")}`);
+  await world.wait(120_000);
+  expect(world.identities()).toEqual(first);
+});
+
+test("an update that waits for a replica without a node ends with the way to continue", async () => {
+  const world = await safeWorld();
+  await world.ctl("service create --name web --replicas 3 --replicas-max-per-node 1 box");
+  await world.ctl("node drain h3 --wait");
+  expect(await world.ctl("service update --force web", {}, 7)).toContain("--max-unavailable 2");
+  await world.ctl("service update web --max-unavailable 2 -d");
+  await world.wait(120_000);
+  expect(world.running().map(({ spec }) => spec.forceUpdate)).toEqual([1, 1]);
+});
+
 test("a loader sees its replica's hostname and templates, but has none of its DNS names", async () => {
   const world = await safeWorld();
   const labels = {
@@ -316,9 +352,7 @@ test("no restored member runs beside a peer that still has its present data", as
   world.work(true);
   for (const name of names) await world.ctl(`backup run shop_${name}`);
   await world.wait(5000);
-  expect(await world.ctl("backup restore shop_zoo1")).toContain(
-    "keep their data, which can overwrite the restored data",
-  );
+  expect(await world.ctl("backup restore shop_zoo1", {}, 1)).toContain("--stack shop --at TIME");
   const before = new Set(world.running().map(({ id }) => id));
   const { onStep } = world;
   world.onStep = () => {

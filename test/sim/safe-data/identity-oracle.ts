@@ -44,6 +44,9 @@ export class IdentityOracle {
     const hasSameData = last?.listData().some((it) => listData().includes(it));
     if (isBinding && last?.isBinding && hasSameData && before !== after)
       throw new Violation("identity", `${nameOf(task)} has had ${before}, but has ${after}`);
+    // A renamed service has taken the identity over.
+    for (const [key, it] of this.#last)
+      if (it.hostname === hostname && key !== nameOf(task)) this.#last.delete(key);
     // An image's first VOLUME is known only once its container has a name, which binds from when it serves.
     const isNamed = isBinding && task.spec.container?.hostname !== "";
     const seen = { taskId: task.id, hostname, addresses, isBinding: isNamed, listData };

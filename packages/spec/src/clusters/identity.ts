@@ -69,7 +69,8 @@ export function findIdentityKey(state: SwarmState, spec: ServiceSpec, slot: numb
   const keys = data
     .flatMap((it) => byData.get(it) ?? [])
     .filter((it) => !isInUse(identityRecords.read(it)))
-    .map((it) => keyOf(identityRecords, it));
+    .map((it) => keyOf(identityRecords, it))
+    .filter((it) => it.endsWith(`.${slot}`));
   // Several services of a renamed stack may have had the same data.
   return keys.find((it) => it.endsWith(`_${slotKey(toShortName(spec), slot)}`)) ?? keys[0] ?? key;
 }

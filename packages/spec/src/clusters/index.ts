@@ -15,9 +15,12 @@ export {
 } from "./identity.ts";
 export { clusterOf, findMemberServices, isClusterMember, listClusters } from "./members.ts";
 export {
+  adviseOnLostMember,
+  breaksMajority,
   drainedFrom,
   explainStranded,
   listMembers,
   listStranded,
+  type Member,
   noFreeHost,
 } from "./places.ts";

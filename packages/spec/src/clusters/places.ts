@@ -113,6 +113,11 @@ export function adviseOnStranded(key: string, host: string, hasData: boolean): R
   );
 }
 
+/** Its peers have its data, but most programs must first be told that the member has lost its own. */
+export function adviseOnLostMember(key: string): string {
+  return `remove that member with the application's own tools, run 'swarmctl service move ${key} NODE --no-copy', and let it join again`;
+}
+
 /** Says what a drain does to a stranded member. */
 export function explainStranded(
   state: SwarmState,

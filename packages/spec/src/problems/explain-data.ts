@@ -3,7 +3,8 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { nameRisk } from "../admission/risks.ts";
 import type { BackupStatus } from "../backups/index.ts";
-import { adviseOnStranded, noFreeHost } from "../clusters/places.ts";
+import { isClusterMember } from "../clusters/members.ts";
+import { adviseOnLostMember, adviseOnStranded, noFreeHost } from "../clusters/places.ts";
 import { formatTime } from "../docker/time.ts";
 import { describeLeftData } from "../events/index.ts";
 import { readLabel, taskMarkers } from "../labels.ts";
@@ -294,9 +295,12 @@ export function explainBackup(
     readAwaitedPath(task) === undefined
       ? ""
       : "run 'swarmctl stack deploy --home NODE --lenient --detach' if the Compose file has a relative path, and then ";
+  const loss = isClusterMember({ spec })
+    ? "only if most members of its cluster have lost their data"
+    : "if the data is lost";
   return {
     why: `the latest backup of ${name} is ${backupId} ${describeBackupTime(savedAt, nowMs)}`,
-    remedy: `if the data is lost, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
+    remedy: `${loss}, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
   };
 }
 
@@ -365,6 +369,8 @@ function adviseOnMove(task: Task, isDataLost: boolean): string {
   const consent = formatConsent(task);
   if (isDataLost && consent !== "" && listVolumeMounts(task).length === 0)
     return `run '${move} --no-copy${consent}' to start it there on the same storage`;
+  if (isDataLost && taskMarkers.member in task.annotations.labels)
+    return adviseOnLostMember(placeName(task, false));
   return isDataLost
     ? `restore a backup, or as a last resort, run '${move} --no-copy${consent}' to start it elsewhere without its data`
     : `run '${move}' to move it with its data`;

@@ -21,6 +21,9 @@ export const wireTexts = {
   awaitsReplica: define(
     "^{}, waiting for replica {}, which {} (--max-unavailable {} on {} would not wait)",
   ) as WireText,
+  awaitsMember: define(
+    "^{}, waiting for member {}, which {} (the cluster needs its majority)",
+  ) as WireText,
   startOverdue: define("it did not pass its health check in time") as WireText,
   /** A container or a process. */
   unhealthy: define("unhealthy {}") as WireText,

@@ -11,6 +11,7 @@ import {
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
 import { hasProtectedData } from "../../operations/rollout/stopping-tasks.ts";
+import { tellHostnames } from "../../stack/adopt/adopted-hostnames.ts";
 import { prepareRelease } from "../../stack/adopt/release-names.ts";
 import { awaitGone } from "../../stack/apply/await-gone.ts";
 import { DeploymentLease } from "../../stack/apply/deployment-lease.ts";
@@ -48,6 +49,7 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     for (const [stack, removed] of parts) {
       const services = removed.filter(({ kind }) => kind === "service").map(({ name }) => name);
       await adviseRestore(context, stack, services);
+      await tellHostnames(context, ofStack(present.services, stack));
     }
   },
 });

@@ -1,9 +1,11 @@
 // A program may have filed its data under its container's hostname, so an adopted replica keeps that name.
 
 import { findRecord, putRecord } from "@swarmkit/proto/records";
-import { identityRecords, newIdentity } from "@swarmkit/spec/clusters";
+import type { Service } from "@swarmkit/proto/types";
+import { hasOwnData, identityRecords, newIdentity } from "@swarmkit/spec/clusters";
 import { slotKey } from "@swarmkit/spec/local-data";
 import { composeLabels, listWrittenData } from "@swarmkit/spec/local-data-operations";
+import { ignoring } from "../../client/rpc-error.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { StackPlan } from "../plan/plan.ts";
@@ -28,5 +30,25 @@ export async function recordHostnames(
       const record = { ...(old?.record ?? newIdentity), hostname: Config.Hostname };
       await putRecord(client, identityRecords, key, record, old?.resource);
     }
+  }
+}
+
+/** Compose would give these removed services new container IDs as their hostnames. */
+export async function tellHostnames(
+  { client, tell }: CommandContext,
+  services: readonly Service[],
+): Promise<void> {
+  for (const { spec } of services.filter((it) => hasOwnData(it.spec))) {
+    const { name } = spec.annotations;
+    const found = await findRecord(client, identityRecords, slotKey(name, 1)).catch(
+      ignoring("UNIMPLEMENTED"),
+    );
+    const { hostname } = found?.record ?? newIdentity;
+    // A name that the swarm has derived ends with the slot, and did not come from a container.
+    const isInherited = hostname !== "" && !hostname.endsWith("-1");
+    if (spec.task.container?.hostname === "" && isInherited)
+      tell(
+        `Note: before you run ${name} under Compose, give it 'hostname: "${hostname}"' if its program files data under its hostname\n`,
+      );
   }
 }

@@ -1,22 +1,14 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
 import type { BackupEntry, Service } from "@swarmkit/proto/types";
-import {
-  isRestoreActive,
-  isRestoreWatched,
-  type RestoreRecord,
-  type RestoreStep,
-  restoreRecords,
-  type SlotHost,
-} from "@swarmkit/spec/backups";
-import { findHostname, findMemberServices, identityRecords } from "@swarmkit/spec/clusters";
+import type { RestoreRecord, RestoreStep, SlotHost } from "@swarmkit/spec/backups";
+import { findHostname, identityRecords } from "@swarmkit/spec/clusters";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { isOnNode, slotKey, slotOfService } from "@swarmkit/spec/local-data";
-import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
-import { stackOf } from "@swarmkit/spec/stack";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { findRecord } from "@swarmkit/spec/swarm-state";
-import { formatRevertCommand, serviceName } from "@swarmkit/spec/text";
+import { formatRevertCommand } from "@swarmkit/spec/text";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { listStranded } from "./restore-nodes.ts";
@@ -100,7 +92,7 @@ export function describeReplacement({ view, service, restore }: RestoreRequest):
         .map((it) => it.message),
     ];
   });
-  return [...new Set([...notes, describeLoneMember(view, service)].flatMap((it) => it || []))];
+  return [...new Set(notes.flatMap((it) => it || []))];
 }
 
 /** Files from another service's backup may be filed under that service's hostname. */
@@ -116,21 +108,6 @@ export function describeOtherHostname(
   return [
     `${keyOfSlot(service, slot)} does not have the hostname ${saved}, under which this backup was made; if its program files data under its hostname, as RabbitMQ does, it starts empty until you set that hostname`,
   ];
-}
-
-/** That repairs one member, but is rarely what a user means who wants earlier data back. */
-function describeLoneMember(view: ReadView, service: Service): string | undefined {
-  const isRestoring = ({ spec }: Service): boolean => {
-    const restore = findRecord(view, restoreRecords, spec.annotations.name);
-    return restore !== undefined && (isRestoreActive(restore) || isRestoreWatched(restore));
-  };
-  const others = findMemberServices(view, service.spec).filter((it) => !isRestoring(it));
-  if (others.length === 0) return undefined;
-  const stack = stackOf(service);
-  const remedy = stack
-    ? `run '${formatShellLine(["swarmctl", "backup", "restore", "--stack", stack, "--at", "TIME"])}'`
-    : "scale all members to 0, restore each, and scale them up";
-  return `the other members of its cluster (${nameSome(others.map(serviceName))}) keep their data, which can overwrite the restored data; to restore the whole cluster, ${remedy}`;
 }
 
 /** The other notes have the volume's name, because commands take that. */

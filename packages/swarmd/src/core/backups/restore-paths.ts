@@ -20,6 +20,7 @@ import { formatRestoreCommand } from "@swarmkit/spec/text";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
+import { reviewCluster } from "./cluster-restore.ts";
 import { findLineage } from "./lineage.ts";
 import type { Review } from "./project-directory.ts";
 import { acceptsGaps } from "./restore-requests.ts";
@@ -77,8 +78,8 @@ export function reviewStorage(
   loads: readonly Load[],
   missing: readonly MissingMount[],
 ): Review {
-  const writers = reviewSilentWriters(request, loads);
-  return writers.openRisks.length > 0 ? writers : reviewMissingMounts(request, missing);
+  const reviews = [reviewCluster(request), reviewSilentWriters(request, loads)];
+  return reviews.find((it) => it.openRisks.length > 0) ?? reviewMissingMounts(request, missing);
 }
 
 function reviewMissingMounts(

@@ -11,6 +11,7 @@ import {
 } from "@swarmkit/spec";
 import { type BudgetWait, type DownReason, downReasons } from "@swarmkit/spec/budget-wait";
 import {
+  breaksMajority,
   findIdentity,
   findMemberServices,
   isClusterMember,
@@ -145,12 +146,16 @@ export class Budget {
     const needed = others.length + 1;
     const strict = listStated(this.#view, this.#service).filter(({ limit }) => limit < needed);
     const services = strict.length > 0 ? strict.map(({ member }) => member) : [this.#service];
+    const size = findMemberServices(this.#view, this.#service.spec).reduce(
+      (sum, it) => sum + Math.max(1, replicasOf(it)),
+      0,
+    );
     const why = downReasons[first.reason].format(first.detail ?? "");
     return {
       replica: placeName(first.task, false),
       why,
       needed,
-      services: services.map(serviceName),
+      services: breaksMajority(needed, size) ? [] : services.map(serviceName),
     };
   }
 
