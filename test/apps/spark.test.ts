@@ -53,6 +53,7 @@ describeScenario({
   name: "spark",
   buildImages: async () => [await buildSparkImage()],
   services: ["worker"],
+  isStateless: true,
   spared: ["master.1", "history.1"],
   saved: ["history"],
   cluster: {

@@ -22,6 +22,8 @@ export interface Driver {
   readonly spared?: readonly string[];
   /** The services that have backups, if those are not `services`. */
   readonly saved?: readonly string[];
+  /** Whether `services` have no data. */
+  readonly isStateless?: boolean;
   readonly hasRoute?: boolean;
   readonly cluster?: Membership;
   /** Does what the README asks for after the first deployment. */
@@ -168,21 +170,13 @@ class Scenario {
 
   async losePower(): Promise<void> {
     const lab = this.#lab;
-    const { cluster, writeAcross } = this.#driver;
+    const { isStateless, writeAcross } = this.#driver;
     const host = await this.#prepareFault();
     const lose = () => lab.hosts.lose(host);
     await this.#keepingMajority(async () => {
       await (writeAcross ? this.#write((value) => writeAcross(lab, value, lose)) : lose());
       await lab.hosts.local.untilOutput(["node", "ls"], new RegExp(`${host} .*DOWN`, "i"));
-      const survivors = await lab.listContainers();
-      const { status, stderr } = await lab.ctl(
-        `--timeout ${blockedUpdateSeconds}s ${this.#toRelease()}`,
-      );
-      expect([exitCodes.notConverged, exitCodes.timeout], stderr).toContain(status);
-      if (cluster) {
-        await this.#writeDegraded();
-        expect(await lab.listContainers()).toEqual(survivors);
-      }
+      await (isStateless ? this.#updateElsewhere() : this.#updateBlocked());
       await lab.hosts.powerOn(host);
       // The update must finish without another command.
       await this.#untilReleased();
@@ -201,6 +195,27 @@ class Scenario {
   async restore(): Promise<void> {
     await this.#lab.mustCtl(`backup restore --stack ${this.#lab.stack} --at ${this.#backup.time}`);
     this.#acknowledged = [...this.#backup.values];
+  }
+
+  /** A replica with data waits for its host, so the update waits too, and must stop no other member. */
+  async #updateBlocked(): Promise<void> {
+    const lab = this.#lab;
+    const survivors = await lab.listContainers();
+    const { status, stderr } = await lab.ctl(
+      `--timeout ${blockedUpdateSeconds}s ${this.#toRelease()}`,
+    );
+    expect([exitCodes.notConverged, exitCodes.timeout], stderr).toContain(status);
+    if (this.#driver.cluster) {
+      await this.#writeDegraded();
+      expect(await lab.listContainers()).toEqual(survivors);
+    }
+  }
+
+  /** A replica without data is replaced on another host, so the update must finish without the lost one. */
+  async #updateElsewhere(): Promise<void> {
+    await this.#lab.mustCtl(this.#toRelease());
+    await this.#untilReleased();
+    await this.#writeDegraded();
   }
 
   /** Returns the command that deploys a new version of the services. */
