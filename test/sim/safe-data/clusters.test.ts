@@ -5,6 +5,7 @@ import { listRecords } from "../../../packages/spec/src/swarm-state.ts";
 import { expandTemplate } from "../../../packages/spec/src/template/index.ts";
 import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/task-dns-names.ts";
 import { taskScope } from "../../../packages/swarmd/src/core/model/task-scope.ts";
+import { addressOf } from "../volumes/stack-steps.ts";
 import { ReplicaWorld } from "./replica-world.ts";
 
 const cluster = { "swarmkit.ts.cluster": "ring" };
@@ -195,16 +196,46 @@ test("a drain stops both members of its host, but only while the others are a he
   ).toEqual(["h2", "h2", "h3", "h3"]);
 });
 
-test("a volume that another service mounts too must be shared or read-only, as the advice says", async () => {
+test("a volume that another service mounts too is refused, with advice that shares no member's data", async () => {
   const world = await safeWorld();
   const setup = { image: "setup", volumes: ["data:/certs"] };
   const refused = await world.deploy({ es: member(), setup }, "shop", 1);
-  expect(refused).toContain("swarmkit.ts.mounts=/a=shared");
-  await world.deploy({ es: member(1, { "swarmkit.ts.mounts": "/a=shared" }), setup });
-  await world.deploy({ es: member(1, {}, { volumes: ["data:/a:ro"] }), setup }, "new");
-  const volumes = world.identities().map((it) => it.split(" ")[2]);
-  expect(volumes).toEqual(["new_data", "new_data", "shop_data", "shop_data"]);
+  expect(refused).toMatch(/^(?!.*=shared;).*name: shop_data-es-1.*read-only in the members/s);
+  await world.deploy({ es: member(1, {}, { volumes: ["data:/a:ro"] }), setup });
+
+  await world.deploy({ mq: member(2) }, "new");
+  const dump = { image: "dump", volumes: ["data:/source:ro"] };
+  expect(await world.deploy({ mq: member(2), dump }, "new", 1)).not.toContain("in the members");
+  const services = { mq: member(2), dump: { ...dump, volumes: ["first:/source:ro"] } };
+  const file = { services, volumes: { data: {}, first: { name: "new_data-mq-1" } } };
+  await world.ctl("stack deploy --resolve-image never new", {
+    "compose.yaml": JSON.stringify(file),
+  });
+  expect(world.identities().map((it) => it.split(" ")[2])).toEqual([
+    "new_data-mq-1",
+    "new_data-mq-1",
+    "new_data-mq-2",
+    "shop_data",
+    "shop_data",
+  ]);
 });
+
+test.each(["./data", "/srv/files"])(
+  "a replica whose data is in %s keeps its identity",
+  async (path) => {
+    const world = await safeWorld();
+    const files = {
+      "compose.yaml": JSON.stringify({
+        services: { db: { image: "box", volumes: [`${path}:/a`] } },
+      }),
+    };
+    const checkout = { dir: "/srv/shop", hostname: "h1", addresses: [addressOf("h1")] };
+    await world.run({ line: "stack deploy --resolve-image never shop", files, checkout });
+    const first = world.identities();
+    await world.ctl("service update --force shop_db");
+    expect([first[0].split(" ")[0], world.identities()]).toEqual(["shop-db-1", first]);
+  },
+);
 
 test("an identity follows its data to another service name and another stack", async () => {
   const world = await safeWorld();
