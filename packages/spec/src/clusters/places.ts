@@ -113,9 +113,9 @@ export function adviseOnStranded(key: string, host: string, hasData: boolean): R
   );
 }
 
-/** Its peers have its data, but most programs must first be told that the member has lost its own. */
+/** Its peers have its data, but most programs must know that the member is new before it writes its first files. */
 export function adviseOnLostMember(key: string): string {
-  return `remove that member with the application's own tools, run 'swarmctl service move ${key} NODE --no-copy', and let it join again`;
+  return `remove that member with the application's own tools and prepare it to join again, and only then run 'swarmctl service move ${key} NODE --no-copy' and accept that it starts without its data`;
 }
 
 /** Says what a drain does to a stranded member. */

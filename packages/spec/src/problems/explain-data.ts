@@ -49,6 +49,7 @@ import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
+import { stackOf } from "../stack/labels.ts";
 import { type Action, formatAction, type Remedy } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative, formatSpan } from "../text/time.ts";
@@ -295,12 +296,18 @@ export function explainBackup(
     readAwaitedPath(task) === undefined
       ? ""
       : "run 'swarmctl stack deploy --home NODE --lenient --detach' if the Compose file has a relative path, and then ";
-  const loss = isClusterMember({ spec })
+  const isMember = isClusterMember({ spec });
+  const loss = isMember
     ? "only if most members of its cluster have lost their data"
     : "if the data is lost";
+  // Its peers may be other services, which must be restored with it.
+  const stack = isMember && (spec.replicated?.replicas ?? 1) === 1 && stackOf({ spec });
+  const restore = stack
+    ? `'swarmctl backup restore --stack ${formatShellLine([stack])} --at TIME' to replace the stack's data with its backups`
+    : `'swarmctl backup restore ${name}' to replace ${scope} with that backup`;
   return {
     why: `the latest backup of ${name} is ${backupId} ${describeBackupTime(savedAt, nowMs)}`,
-    remedy: `${loss}, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
+    remedy: `${loss}, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run ${restore}`,
   };
 }
 
