@@ -112,6 +112,7 @@ test.each(listSeeds("1+5"))("seed %i: voluntary stops stay within the budget", a
   const nodes = Array.from({ length: scenario.nodeCount }, (_, index) => `node-${index + 1}`);
   const world = new BudgetWorld(seed, nodes.length, toApplication(scenario));
   world.limit = scenario.limit;
+  world.drainsWholeNodes = scenario.isCluster && !scenario.stated;
   const log = [JSON.stringify(scenario)];
   if (scenario.isSafe) await world.ctl("cluster update --defaults safe");
   // The leader knows only from a slot's history that a replica without data has had a node.

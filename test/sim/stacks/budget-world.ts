@@ -21,12 +21,14 @@ const replicaOf = (task: Task): string => `${task.serviceAnnotations.name}.${tas
 export class BudgetWorld extends OutageWorld {
   /** How many replicas may be down after a voluntary stop. */
   limit = 1;
+  /** Whether a drain may exceed the limit for a minority that is all on its node, as in a cluster that states no budget. */
+  drainsWholeNodes = false;
   readonly violations: string[] = [];
   /** How long a node takes to prepare a task. */
   pullMs = 0;
   readonly #application: Application;
-  /** A replica that has never had a node has lost nothing. */
-  readonly #placed = new Set<string>();
+  /** Each replica's last node. One that has never had any has lost nothing. */
+  readonly #placed = new Map<string, string>();
   readonly #pulls = new Map<() => void, number>();
 
   constructor(seed: number, nodeCount: number, application: Application) {
@@ -115,12 +117,19 @@ export class BudgetWorld extends OutageWorld {
     return isWanted(task) && state === "RUNNING" && message !== "unhealthy" && isUp;
   }
 
+  #isDrainedMinority(down: readonly string[]): boolean {
+    const [nodeId = "", other] = new Set(down.map((replica) => this.#placed.get(replica)));
+    const isDrained = this.view.get("node", nodeId)?.spec.availability === "DRAIN";
+    return this.drainsWholeNodes && isDrained && !other && 2 * down.length < this.#placed.size;
+  }
+
   #check({ events }: Commit): void {
     const stopped: string[] = [];
     for (const event of events) {
       if (event.table !== "task") continue;
       const task = event.object;
-      if (task.nodeId !== "") this.#placed.add(replicaOf(task));
+      if (task.nodeId !== "" && (isWanted(task) || !this.#placed.has(replicaOf(task))))
+        this.#placed.set(replicaOf(task), task.nodeId);
       const wasWanted = event.kind === "update" && isWanted(event.old);
       if (
         wasWanted &&
@@ -133,9 +142,9 @@ export class BudgetWorld extends OutageWorld {
     const serving = this.listWanted()
       .filter((task) => this.#serves(task))
       .map(replicaOf);
-    const down = [...this.#placed].filter((replica) => !serving.includes(replica)).sort();
+    const down = [...this.#placed.keys()].filter((replica) => !serving.includes(replica)).sort();
     const cause = stopped.find((replica) => down.includes(replica));
-    if (cause !== undefined && down.length > this.limit)
+    if (cause !== undefined && down.length > this.limit && !this.#isDrainedMinority(down))
       this.violations.push(`stopping ${cause} leaves ${down.join(", ")} down`);
   }
 }
