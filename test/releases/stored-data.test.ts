@@ -32,6 +32,7 @@ import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
 const unreleasedKinds: readonly string[] = [
   resourceKinds.barredImages,
+  resourceKinds.identity,
   resourceKinds.imageWatch,
   resourceKinds.lostHistory,
   resourceKinds.pathSurvey,
