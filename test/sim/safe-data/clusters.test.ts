@@ -404,3 +404,40 @@ test("no restored member runs beside a peer that still has its present data", as
     expect([phase, notes]).toEqual(["done", expect.not.stringMatching(/keep their|has not run/)]);
   expect(world.running().filter(({ id }) => !before.has(id))).toHaveLength(3);
 });
+
+test.each([
+  { services: { mq: member(5, backup) }, saved: ["mq"], late: ["shop_mq.1", "shop_mq.2"] },
+  {
+    services: { a: member(1, backup), b: member(1, backup), c: member(1, backup) },
+    saved: ["b", "c", "a"],
+    late: ["shop_b.1"],
+  },
+])("after a restore, $late start only once the majority with newer data is up", async (it) => {
+  const world = await safeWorld();
+  await world.deploy(it.services);
+  world.work(true);
+  await world.wait(60_000);
+  for (const name of it.saved) {
+    await world.wait(5000);
+    await world.ctl(`backup run shop_${name}`);
+  }
+  const before = new Set(world.running().map(({ id }) => id));
+  const startedAt = new Map<string, number>();
+  const { onStep } = world;
+  world.onStep = () => {
+    onStep();
+    for (const task of world.running().filter(({ id }) => !before.has(id)))
+      startedAt.getOrInsert(nameOf(task), world.swarm.now);
+  };
+  world.repository.isStalled = true;
+  for (const name of it.saved) await world.ctl(`backup restore -d shop_${name}`);
+  world.repository.isStalled = false;
+  await world.wait(120_000);
+  for (const { phase } of listRecords(world.view, restoreRecords).values())
+    expect(phase).toBe("done");
+  expect(startedAt.size).toBe(before.size);
+  const firstAt = Math.min(...startedAt.values());
+  const late = [...startedAt].filter(([, at]) => at >= firstAt + 10_000).map(([name]) => name);
+  expect(late).toEqual(it.late);
+  expect(Math.max(...startedAt.values())).toBeLessThan(firstAt + 20_000);
+});

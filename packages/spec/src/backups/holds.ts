@@ -36,6 +36,8 @@ export function readRestoreHold({ status: { err, state } }: Task): RestoreHold |
   if (state !== "PENDING") return undefined;
   if (err === recoveryHold)
     return { why: "the swarm is being recovered", ...advise({ kind: "recover" }) };
+  if (wireTexts.awaitsNewerMembers.parse(err))
+    return { why: "the restored members with newer data start first", remedy: "wait a minute" };
   const [peer] = wireTexts.awaitsPeerRestore.parse(err) ?? [];
   const [, awaited = peer, from = ""] =
     /^waiting for (volume \S+) to be restored(.*)/.exec(err) ?? [];

@@ -246,6 +246,8 @@ export interface RestoreRecord {
   readonly savedAt: number;
   /** When all data was in place and the service could start again, or 0. */
   readonly releasedAt: number;
+  /** Whether a cluster's members with the newest data have had their head start. */
+  readonly startsAll: boolean;
   /** Lines that say where the data went, and where the replaced data is. */
   readonly notes: string;
   /** Why the restore, or its previous attempt to load, has failed. */
@@ -280,6 +282,7 @@ export const newRestore: RestoreRecord = {
   ownDataIds: [],
   savedAt: 0,
   releasedAt: 0,
+  startsAll: false,
   notes: "",
   error: "",
 };

@@ -52,6 +52,9 @@ export const wireTexts = {
   awaitsPeerRestore: define(
     "^waiting for the restore of {}, which is in the same cluster",
   ) as WireText,
+  awaitsNewerMembers: define(
+    "^waiting for the members of its cluster that have newer data to start",
+  ) as WireText,
   noBackup: define("the service has no backup") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,

@@ -13,22 +13,50 @@ import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findCrashed, startMsMax, upMsMin } from "@swarmkit/spec/local-data-operations";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
-import { listAwaitedPeers } from "../local-data/restore-holds.ts";
+import { type HeadStart, listAwaitedPeers, listHeadStarts } from "../local-data/restore-order.ts";
 import { changeRecord, listRecords } from "../records/records.ts";
 import type { Batch, ReadView } from "../store/types.ts";
+
+/** Some members become healthy only once all of their peers run. */
+const headStartMsMax: Millis = 60_000;
 
 /** Ends the restores whose result is known. `now` is the clock that dates the tasks' states, and not the time of day. */
 export function watchRestores(store: Batch, now: Millis): void {
   const all = [...listRecords(store, restoreRecords)];
   const isOtherActive = all.some(([, it]) => isRestoreActive(it));
   for (const [key, restore] of all.filter(([, it]) => isRestoreWatched(it))) {
-    const result = judge(store, key, restore, now);
-    const isHeld = result !== undefined && listAwaitedPeers(store).has(restore.serviceId);
+    const awaitsPeer = listAwaitedPeers(store).has(restore.serviceId);
+    const headStart = awaitsPeer ? undefined : listHeadStarts(store).get(restore.serviceId);
+    const result = headStart
+      ? endHeadStart(headStart, restore, now)
+      : judge(store, key, restore, now);
+    const isHeld = result !== undefined && awaitsPeer;
     // Failures count only once all the data that the service may depend on is back.
     const isExcused = isHeld || (result?.phase === "failed" && isOtherActive);
     const change = isExcused ? { releasedAt: now } : result;
     if (change !== undefined) store.update((tx) => changeRecord(tx, restoreRecords, key, change));
   }
+}
+
+/** The watch begins again, because the other members may have failed for the lack of their peers. */
+function endHeadStart(
+  { first }: HeadStart,
+  { releasedAt }: RestoreRecord,
+  now: Millis,
+): Partial<RestoreRecord> | undefined {
+  const isPulling = first.some(({ tasks }) => tasks.some((it) => it.status.state === "PREPARING"));
+  const isOver =
+    first.every(({ tasks }) => tasks.some((it) => isUp(it, now))) ||
+    Math.abs(now - releasedAt) >= (isPulling ? startMsMax : headStartMsMax);
+  return isOver ? { startsAll: true, releasedAt: now } : undefined;
+}
+
+function changedAt({ status }: Task): Millis {
+  return toMs(status.appliedAt ?? status.timestamp);
+}
+
+function isUp(task: Task, now: Millis): boolean {
+  return task.status.state === "RUNNING" && now - changedAt(task) >= upMsMin;
 }
 
 function judge(
@@ -37,7 +65,6 @@ function judge(
   { notes, releasedAt, serviceId }: RestoreRecord,
   now: Millis,
 ): Partial<RestoreRecord> | undefined {
-  const changedAt = ({ status }: Task): Millis => toMs(status.appliedAt ?? status.timestamp);
   const tasks = view
     .find("task", { by: "service", serviceId })
     .toSorted((left, right) => changedAt(left) - changedAt(right));
@@ -45,8 +72,6 @@ function judge(
     (it) => ["FAILED", "REJECTED"].includes(it.status.state) && changedAt(it) >= releasedAt,
   );
   const wanted = tasks.filter((it) => isWanted(it) && !isTerminal(it.status.state));
-  const isUp = (it: Task): boolean =>
-    it.status.state === "RUNNING" && now - changedAt(it) >= upMsMin;
   const fail = (task: Task, what: string): Partial<RestoreRecord> => ({
     phase: "failed",
     error: `the data has been replaced, but the service does not stay up: task ${taskName(task)} ${what}; see 'swarmctl service logs ${key}'`,
@@ -55,7 +80,7 @@ function judge(
   if (crashed !== undefined) return fail(crashed, `has failed (${crashed.status.err})`);
   // A time in the future comes from a clock that was wrong.
   const waitedMs = Math.abs(now - releasedAt);
-  const down = wanted.filter((it) => !isUp(it));
+  const down = wanted.filter((it) => !isUp(it, now));
   const starting = down.find((it) => !isWaitingForNode(view, it));
   if (starting !== undefined)
     return waitedMs < startMsMax

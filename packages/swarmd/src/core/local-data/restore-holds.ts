@@ -5,15 +5,12 @@ import {
   currentKey,
   formatVolumeHold,
   type HeldCopy,
-  isRestoreActive,
-  isRestoreWatched,
   lineageRecords,
   type RestoreRecord,
   recoveryHold,
   recoveryRecords,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { findMemberServices } from "@swarmkit/spec/clusters";
 import {
   bindingsOf,
   type Copy,
@@ -36,6 +33,7 @@ import { isEqual } from "../lib/equal.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import { mayRun } from "../records/task-liveness.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
+import { listAwaitedPeers, listHeadStarts } from "./restore-order.ts";
 
 /** One volume name or path that a restore holds. */
 interface HeldData extends Data {
@@ -50,10 +48,12 @@ export class RestoreHolds {
   #holdsAll = false;
   /** By service ID, the peer for whose restore a member waits. */
   #awaitedPeers: ReadonlyMap<string, string> = new Map();
+  /** By service ID, the members that start after the others. */
+  #lateSlots: ReadonlyMap<string, readonly number[]> = new Map();
 
   /** Returns true if anything has changed. */
   refresh(view: ReadView): boolean {
-    const before = [this.#holds, this.#holdsAll, [...this.#awaitedPeers]];
+    const before = this.#describe();
     const { isDrill = false } = findRecord(view, lineageRecords, currentKey) ?? {};
     this.#holds = [...listRecords(view, restoreRecords)].flatMap(([key, it]) =>
       listHolds(key, it, isDrill),
@@ -61,7 +61,12 @@ export class RestoreHolds {
     const { phase = "done" } = findRecord(view, recoveryRecords, currentKey) ?? {};
     this.#holdsAll = phase !== "data" && phase !== "done";
     this.#awaitedPeers = listAwaitedPeers(view);
-    return !isEqual(before, [this.#holds, this.#holdsAll, [...this.#awaitedPeers]]);
+    this.#lateSlots = new Map([...listHeadStarts(view)].map(([id, it]) => [id, it.lateSlots]));
+    return !isEqual(before, this.#describe());
+  }
+
+  #describe(): unknown {
+    return [this.#holds, this.#holdsAll, [...this.#awaitedPeers], [...this.#lateSlots]];
   }
 
   observe(event: StoreEvent, view: ReadView): boolean {
@@ -73,31 +78,16 @@ export class RestoreHolds {
   explain(view: ReadView, task: Task): string | undefined {
     if (this.#holdsAll) return recoveryHold;
     const peer = this.#awaitedPeers.get(task.serviceId);
-    return peer
-      ? wireTexts.awaitsPeerRestore.format(peer)
-      : this.explainData(view, task, task.nodeId || undefined);
+    if (peer !== undefined) return wireTexts.awaitsPeerRestore.format(peer);
+    if (this.#lateSlots.get(task.serviceId)?.includes(task.slot))
+      return wireTexts.awaitsNewerMembers.format();
+    return this.explainData(view, task, task.nodeId || undefined);
   }
 
   /** Returns why the task must not use its data on the node, which is by default the one that has the data. */
   explainData(view: ReadView, user: VolumeUser, nodeId?: string): string | undefined {
     return findHold(view, this.#holds, user, nodeId)?.reason;
   }
-}
-
-/**
- * Returns the restored members of clusters, each with a peer whose restore is still to come. Started beside that peer's
- * present data, the member would copy it, and the cluster would end up with none of the restored data.
- */
-export function listAwaitedPeers(view: ReadView): ReadonlyMap<string, string> {
-  const restores = [...listRecords(view, restoreRecords).values()];
-  const activeIds = new Set(restores.filter(isRestoreActive).map(({ serviceId }) => serviceId));
-  return new Map(
-    restores.filter(isRestoreWatched).flatMap(({ serviceId }) => {
-      const { spec } = view.get("service", serviceId) ?? {};
-      const peer = spec && findMemberServices(view, spec).find(({ id }) => activeIds.has(id));
-      return peer ? [[serviceId, peer.spec.annotations.name] as const] : [];
-    }),
-  );
 }
 
 function listHolds(key: string, restore: RestoreRecord, isDrill = false): readonly HeldData[] {
