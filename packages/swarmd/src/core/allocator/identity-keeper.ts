@@ -189,8 +189,10 @@ function recordIdentity(store: Batch, replica: Replica, service: Service): void 
     serviceIds: isKnown ? old.serviceIds : [...old.serviceIds.slice(-1), service.id],
     data: hashData(spec, replica.slot),
   };
+  // The former service may return to the rest of its data, and needs its identity then.
+  const hasTakenAll = old.data.every((it) => record.data.includes(it));
   store.update((tx) => {
-    if (oldKey !== key) removeRecord(tx, identityRecords, oldKey);
+    if (oldKey !== key && hasTakenAll) removeRecord(tx, identityRecords, oldKey);
     putRecord(tx, identityRecords, key, record);
   });
 }
