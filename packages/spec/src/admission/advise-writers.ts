@@ -15,5 +15,5 @@ export function adviseSharing(mount: Mount): string {
 export function adviseMembers(spec: ServiceSpec, mount: Mount): string | undefined {
   if (!isClusterMember({ spec })) return undefined;
   const label = `${clusterPolicy.label}=${readPolicy(clusterPolicy, spec)}`;
-  return `keep one replica on ${describeSource(mount)}, and add the other members as a second service with the label ${label} and a new named volume at ${targetOf(mount)}, of which each gets its own`;
+  return `keep one replica on ${describeSource(mount)}, and add the other members as a second service with the label ${label}, any backup labels, and a new named volume at ${targetOf(mount)}, of which each gets its own`;
 }

@@ -49,7 +49,6 @@ import { stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import { isGlobal } from "../service-mode.ts";
-import { stackOf } from "../stack/labels.ts";
 import { type Action, formatAction, type Remedy } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative, formatSpan } from "../text/time.ts";
@@ -296,18 +295,13 @@ export function explainBackup(
     readAwaitedPath(task) === undefined
       ? ""
       : "run 'swarmctl stack deploy --home NODE --lenient --detach' if the Compose file has a relative path, and then ";
-  const isMember = isClusterMember({ spec });
-  const loss = isMember
+  // The restore says how to include any peers that are other services.
+  const loss = isClusterMember({ spec })
     ? "only if most members of its cluster have lost their data"
     : "if the data is lost";
-  // Its peers may be other services, which must be restored with it.
-  const stack = isMember && (spec.replicated?.replicas ?? 1) === 1 && stackOf({ spec });
-  const restore = stack
-    ? `'swarmctl backup restore --stack ${formatShellLine([stack])} --at TIME' to replace the stack's data with its backups`
-    : `'swarmctl backup restore ${name}' to replace ${scope} with that backup`;
   return {
     why: `the latest backup of ${name} is ${backupId} ${describeBackupTime(savedAt, nowMs)}`,
-    remedy: `${loss}, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run ${restore}`,
+    remedy: `${loss}, ${mayShare ? "power off its node if that does not answer, and then " : ""}${rehome}run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
   };
 }
 
@@ -377,7 +371,7 @@ function adviseOnMove(task: Task, isDataLost: boolean): string {
   if (isDataLost && consent !== "" && listVolumeMounts(task).length === 0)
     return `run '${move} --no-copy${consent}' to start it there on the same storage`;
   if (isDataLost && taskMarkers.member in task.annotations.labels)
-    return adviseOnLostMember(placeName(task, false));
+    return `provided that other members of its cluster have the data, ${adviseOnLostMember(placeName(task, false))}`;
   return isDataLost
     ? `restore a backup, or as a last resort, run '${move} --no-copy${consent}' to start it elsewhere without its data`
     : `run '${move}' to move it with its data`;

@@ -5,7 +5,7 @@ import { nameRisk } from "../admission/risks.ts";
 import { nameMount, toContainerPath } from "../backups/data-mounts.ts";
 import { formatBackupTime } from "../backups/problems.ts";
 import { statusRecords } from "../backups/records.ts";
-import { isClusterMember } from "../clusters/members.ts";
+import { listMembers } from "../clusters/places.ts";
 import { listStackRevisions } from "../deployments/records.ts";
 import { isEqual } from "../equal.ts";
 import { protectsData } from "../local-data/protection.ts";
@@ -147,7 +147,7 @@ function adviseRestore(state: SwarmState, service: Service): Pick<WayBack, "rest
   const name = serviceName(service);
   const { backupId = "", savedAt = 0 } = findRecord(state, statusRecords, name) ?? {};
   // The members that the update has not reached have the data, and a backup would set one of them back.
-  if (backupId === "" || isClusterMember(service)) return {};
+  if (backupId === "" || listMembers(state, service).length > 1) return {};
   const startedAt = toMs(service.updateStatus?.startedAt);
   const quote = (...words: string[]): string =>
     `'${formatShellLine(["swarmctl", "backup", ...words])}'`;

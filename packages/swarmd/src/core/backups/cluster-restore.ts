@@ -2,7 +2,12 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import { adviseAcceptance, nameRisk } from "@swarmkit/spec/admission";
-import { isRestoreActive, isRestoreWatched, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  isRestoreActive,
+  isRestoreWatched,
+  restoreRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
 import { adviseOnLostMember, listMembers, type Member } from "@swarmkit/spec/clusters";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
@@ -35,9 +40,15 @@ function findObjection(view: ReadView, service: Service): string | undefined {
   const others = serving.filter((it) => !isRestoring(view, it.service));
   if (others.length === 0) return undefined;
   const stack = stackOf(service);
-  const remedy = stack
-    ? `run '${formatShellLine(["swarmctl", "backup", "restore", "--stack", stack, "--at", "TIME"])}'`
-    : "scale all members to 0, restore each, and scale them up";
+  const unsaved = others.filter(
+    (it) => !findRecord(view, statusRecords, serviceName(it.service))?.savedAt,
+  );
+  const remedy =
+    unsaved.length > 0
+      ? `scale the services of ${nameSome(unsaved.map(({ key }) => key))} to 0, because they have no backups, and after the restore let them join again without their data`
+      : stack
+        ? `run '${formatShellLine(["swarmctl", "backup", "restore", "--stack", stack, "--at", "TIME"])}'`
+        : "scale all members to 0, restore each, and scale them up";
   return `the other members of its cluster (${nameSome(others.map(({ key }) => key))}) keep their data, so this one may copy that again, or refuse to start; to restore the whole cluster, ${remedy}`;
 }
 
