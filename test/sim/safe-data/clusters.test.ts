@@ -1,7 +1,8 @@
 // What one label gives the members of a cluster, and what a replica's identity survives. `identity-oracle.ts` watches too.
 import { expect, test } from "vitest";
 import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
-import { listRecords } from "../../../packages/spec/src/swarm-state.ts";
+import { identityRecords } from "../../../packages/spec/src/clusters/index.ts";
+import { findRecord, listRecords } from "../../../packages/spec/src/swarm-state.ts";
 import { expandTemplate } from "../../../packages/spec/src/template/index.ts";
 import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/task-dns-names.ts";
 import { taskScope } from "../../../packages/swarmd/src/core/model/task-scope.ts";
@@ -440,4 +441,55 @@ test.each([
   const late = [...startedAt].filter(([, at]) => at >= firstAt + 10_000).map(([name]) => name);
   expect(late).toEqual(it.late);
   expect(Math.max(...startedAt.values())).toBeLessThan(firstAt + 20_000);
+});
+
+test("a restore succeeds although its members exit until all of their peers run", async () => {
+  const world = await safeWorld();
+  const names = ["a", "b", "c"];
+  await world.deploy(Object.fromEntries(names.map((name) => [name, member(1, backup)])));
+  world.work(true);
+  for (const name of names) await world.ctl(`backup run shop_${name}`);
+  const before = new Set(world.running().map(({ id }) => id));
+  const started = new Set<string>();
+  const { onStep } = world;
+  world.onStep = () => {
+    onStep();
+    const restored = world.running().filter(({ id }) => !before.has(id));
+    for (const task of restored) started.add(nameOf(task));
+    for (const { id, nodeId } of started.size < names.length ? restored : [])
+      world.hostOf(nodeId).agent.exit(id, "FAILED");
+  };
+  world.repository.isStalled = true;
+  for (const name of names) await world.ctl(`backup restore -d shop_${name}`);
+  world.repository.isStalled = false;
+  await world.wait(240_000);
+  const phases = [...listRecords(world.view, restoreRecords).values()].map(({ phase }) => phase);
+  expect(phases).toEqual(["done", "done", "done"]);
+});
+
+test("a member is not restored by stack if its peers have no backups", async () => {
+  const world = await safeWorld();
+  await world.deploy({ a: member(1, backup), b: member(2) });
+  world.work(true);
+  await world.ctl("backup run shop_a");
+  expect(await world.ctl("backup restore shop_a", {}, 1)).toMatch(/^(?!.*--stack).*no backups/s);
+  await world.ctl("service scale shop_b=0");
+  await world.ctl("backup restore shop_a");
+});
+
+test("a removed service keeps its identity while another one mounts part of its data", async () => {
+  const world = await safeWorld();
+  const files = "/srv/files:/b";
+  const mq = { image: "box", volumes: ["data:/a", files] };
+  world.hosts[0].node.write("/srv/files", { seed: "seed" });
+  await world.deploy({ mq });
+  const first = world.identities();
+  await world.ctl("stack rm shop");
+  await world.ctl("--accept-risk drop:blog_web:/a stack deploy --resolve-image never blog", {
+    "compose.yaml": JSON.stringify({ services: { web: { image: "box", volumes: [files] } } }),
+  });
+  await world.ctl("stack rm blog");
+  expect(findRecord(world.view, identityRecords, "shop_mq.1")).toBeDefined();
+  await world.deploy({ mq });
+  expect(world.identities()).toEqual(first);
 });

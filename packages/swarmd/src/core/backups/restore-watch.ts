@@ -9,6 +9,7 @@ import {
   type RestoreRecord,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import type { Member } from "@swarmkit/spec/clusters";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { findCrashed, startMsMax, upMsMin } from "@swarmkit/spec/local-data-operations";
 import { toMs } from "@swarmkit/spec/text";
@@ -23,16 +24,17 @@ const headStartMsMax: Millis = 60_000;
 /** Ends the restores whose result is known. `now` is the clock that dates the tasks' states, and not the time of day. */
 export function watchRestores(store: Batch, now: Millis): void {
   const all = [...listRecords(store, restoreRecords)];
-  const isOtherActive = all.some(([, it]) => isRestoreActive(it));
+  const headStarts = listHeadStarts(store);
+  const isOtherPending = headStarts.size > 0 || all.some(([, it]) => isRestoreActive(it));
   for (const [key, restore] of all.filter(([, it]) => isRestoreWatched(it))) {
     const awaitsPeer = listAwaitedPeers(store).has(restore.serviceId);
-    const headStart = awaitsPeer ? undefined : listHeadStarts(store).get(restore.serviceId);
+    const headStart = awaitsPeer ? undefined : headStarts.get(restore.serviceId);
     const result = headStart
-      ? endHeadStart(headStart, restore, now)
+      ? endHeadStart(store, headStart, restore, now)
       : judge(store, key, restore, now);
     const isHeld = result !== undefined && awaitsPeer;
-    // Failures count only once all the data that the service may depend on is back.
-    const isExcused = isHeld || (result?.phase === "failed" && isOtherActive);
+    // Failures count only once all the data and peers that the service may depend on are back.
+    const isExcused = isHeld || (result?.phase === "failed" && isOtherPending);
     const change = isExcused ? { releasedAt: now } : result;
     if (change !== undefined) store.update((tx) => changeRecord(tx, restoreRecords, key, change));
   }
@@ -40,19 +42,35 @@ export function watchRestores(store: Batch, now: Millis): void {
 
 /** The watch begins again, because the other members may have failed for the lack of their peers. */
 function endHeadStart(
+  view: ReadView,
   { first }: HeadStart,
   { releasedAt }: RestoreRecord,
   now: Millis,
 ): Partial<RestoreRecord> | undefined {
-  const isPulling = first.some(({ tasks }) => tasks.some((it) => it.status.state === "PREPARING"));
+  // A pull can take minutes, so a member's time counts from its first start.
+  const isOnItsWay = ({ service, slot, tasks }: Member): boolean =>
+    tasks.some(
+      (it) =>
+        it.status.state === "PREPARING" ||
+        (["STARTING", "RUNNING"].includes(it.status.state) &&
+          !isUp(it, now) &&
+          now - changedAt(it) < headStartMsMax),
+    ) &&
+    !view
+      .find("task", { by: "slot", serviceId: service.id, slot })
+      .some((it) => hasFailedSince(it, releasedAt));
   const isOver =
     first.every(({ tasks }) => tasks.some((it) => isUp(it, now))) ||
-    Math.abs(now - releasedAt) >= (isPulling ? startMsMax : headStartMsMax);
+    Math.abs(now - releasedAt) >= (first.some(isOnItsWay) ? startMsMax : headStartMsMax);
   return isOver ? { startsAll: true, releasedAt: now } : undefined;
 }
 
 function changedAt({ status }: Task): Millis {
   return toMs(status.appliedAt ?? status.timestamp);
+}
+
+function hasFailedSince(task: Task, since: Millis): boolean {
+  return ["FAILED", "REJECTED"].includes(task.status.state) && changedAt(task) >= since;
 }
 
 function isUp(task: Task, now: Millis): boolean {
@@ -68,9 +86,7 @@ function judge(
   const tasks = view
     .find("task", { by: "service", serviceId })
     .toSorted((left, right) => changedAt(left) - changedAt(right));
-  const failed = tasks.filter(
-    (it) => ["FAILED", "REJECTED"].includes(it.status.state) && changedAt(it) >= releasedAt,
-  );
+  const failed = tasks.filter((it) => hasFailedSince(it, releasedAt));
   const wanted = tasks.filter((it) => isWanted(it) && !isTerminal(it.status.state));
   const fail = (task: Task, what: string): Partial<RestoreRecord> => ({
     phase: "failed",
