@@ -1,9 +1,9 @@
-// Tests the floating IP with real keepalived, on three hosts whose firewalls drop VRRP. The tests run in order.
+// Tests the floating IP with real keepalived, on three hosts whose firewalls drop VRRP and the heartbeats. The tests run in order.
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { ContainerHosts, productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
-import { disconnect } from "../../scripts/lib/hosts/faults/network-faults.ts";
+import { cutBetween, cutOneWay } from "../../scripts/lib/hosts/faults/network-faults.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
@@ -33,7 +33,12 @@ describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
     hosts = await ContainerHosts.start("v", names, productionHeartbeat);
     for (const name of names)
-      await hosts.runOn(name, "sh", "-c", "iptables -A INPUT -p 112 -j DROP");
+      await hosts.runOn(
+        name,
+        "sh",
+        "-c",
+        "iptables -A INPUT -p 112 -j DROP; iptables -A INPUT -p udp --dport 791 -j DROP",
+      );
     await ctl(
       "service create --name web --constraint node.hostname==two --publish 8080:80 --no-resolve-image --update-monitor 1s swarmkit-test:latest",
     );
@@ -63,27 +68,25 @@ describe.runIf(isPossible)(what, () => {
     await ctl("node update --availability drain one");
     await hosts.until("the handover", listHolders, /^(two|three)$/);
     await ctl("node update --availability active one");
-    for (const name of ["two", "three"]) await ctl(`node update --availability drain ${name}`);
-    await hosts.until("the handover", listHolders, /^one$/);
-    for (const name of ["two", "three"]) await ctl(`node update --availability active ${name}`);
-    await hosts.until("the service", () => call(1), /^\d/);
+    await returnToOne();
   });
 
-  test("is not claimed by a host that drops all IP packets but still uses ARP", async () => {
-    for (const name of ["three", "one"]) {
-      await hosts.until("three candidates", () => ctl("status"), /100 on one\n.*none/s);
-      const lift = await disconnect(hosts.engine(name));
-      const countVrrpRules = () =>
-        hosts.runOn(name, "sh", "-c", "iptables -S INPUT | grep -c sk-float || true");
-      await hosts.until("the isolated host to yield", countVrrpRules, /^0/);
-      await hosts.until("an answer", () => call(0.5), /^\d/);
-      expect(await listHolders()).toMatch(name === "one" ? /^(two|three)$/ : /^one$/);
-      await lift();
-    }
-    for (const name of ["two", "three"]) await ctl(`node update --availability drain ${name}`);
-    await hosts.until("the handover", listHolders, /^one$/);
-    for (const name of ["two", "three"]) await ctl(`node update --availability active ${name}`);
-    await hosts.until("the service", () => call(1), /^\d/);
+  test("stays during a cut between two hosts, and leaves a deaf holder for good", async () => {
+    const [one, , three] = names.map((name) => hosts.engine(name));
+    await hosts.until("three candidates", () => ctl("status"), /100 on one\n.*none/s);
+    const abstains = () => hosts.runOn("three", "sh", "-c", "cat /run/swarmkit-vrrp-*/abstains");
+    const join = await cutBetween(one, three);
+    await hosts.until("the standby to abstain", abstains, /^1/);
+    expect(await listHolders()).toBe("one");
+    await join();
+    await hosts.until("the standby to compete", abstains, /^0/);
+    const lift = await cutOneWay(one, "deaf");
+    const successor = await hosts.until("the handover", listHolders, /^(two|three)$/);
+    await hosts.until("an answer", () => call(0.5), /^\d/);
+    await lift();
+    await hosts.until("a healthy swarm", () => ctl("status"), /100 on \w+\n.*none/s);
+    expect(await listHolders()).toBe(successor);
+    await returnToOne();
   });
 
   test("stays while each swarmd restarts and a peer is removed", async () => {
@@ -119,4 +122,11 @@ async function withoutFailure(work: () => Promise<unknown>): Promise<void> {
     isDone = true;
   });
   await Promise.all([working, keepCalling()]);
+}
+
+async function returnToOne(): Promise<void> {
+  for (const name of ["two", "three"]) await ctl(`node update --availability drain ${name}`);
+  await hosts.until("the handover", listHolders, /^one$/);
+  for (const name of ["two", "three"]) await ctl(`node update --availability active ${name}`);
+  await hosts.until("the service", () => call(1), /^\d/);
 }

@@ -1055,11 +1055,20 @@ export const messages: Readonly<Record<string, string>> = {
 5 remedy string
 6 risk string oneof=consent
 7 action RemedyAction`,
+  FloatingIpClaim: `swarmkit.extension.v1.FloatingIpClaim
+1 source string
+2 priority uint32
+3 is_holder bool
+4 reaches_router bool
+5 age_ms uint32`,
+  FloatingIpHeartbeat: `swarmkit.extension.v1.FloatingIpHeartbeat
+1 claims FloatingIpClaim repeated`,
   FloatingIpPlan: `swarmkit.extension.v1.FloatingIpPlan
 1 address string
 2 peers string repeated
 3 holder_peers string repeated
-4 has_gateway bool`,
+4 has_gateway bool
+5 overruled string repeated`,
   FollowEndpointsRequest: `swarmkit.extension.v1.FollowEndpointsRequest
 1 index uint64`,
   FollowGatewayRequest: `swarmkit.extension.v1.FollowGatewayRequest

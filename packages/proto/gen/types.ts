@@ -1982,6 +1982,22 @@ export interface Finding extends Message {
   readonly action?: RemedyAction | undefined;
 }
 
+/** What one candidate says about itself. */
+export interface FloatingIpClaim extends Message {
+  /** The address from which it runs VRRP. */
+  readonly source: string;
+  readonly priority: number;
+  readonly isHolder: boolean;
+  readonly reachesRouter: boolean;
+  /** How long ago the sender heard this claim. 0 for its own. */
+  readonly ageMs: number;
+}
+
+/** A UDP datagram between candidates, with the sender's claim and those that it has heard directly. */
+export interface FloatingIpHeartbeat extends Message {
+  readonly claims: readonly FloatingIpClaim[];
+}
+
 /** The same for all nodes. */
 export interface FloatingIpPlan extends Message {
   /** Empty if the swarm has no floating IP. */
@@ -1992,6 +2008,8 @@ export interface FloatingIpPlan extends Message {
   readonly holderPeers: readonly string[];
   /** Whether a node needs a running proxy to serve clients. */
   readonly hasGateway: boolean;
+  /** While several connected nodes hold the address: all of them but one. */
+  readonly overruled: readonly string[];
 }
 
 /** Subscribes to updates for the calling node's networks. */
@@ -5876,6 +5894,8 @@ export interface MessageTypes {
   readonly FindMissingImagesRequest: FindMissingImagesRequest;
   readonly FindMissingImagesResponse: FindMissingImagesResponse;
   readonly Finding: Finding;
+  readonly FloatingIpClaim: FloatingIpClaim;
+  readonly FloatingIpHeartbeat: FloatingIpHeartbeat;
   readonly FloatingIpPlan: FloatingIpPlan;
   readonly FollowEndpointsRequest: FollowEndpointsRequest;
   readonly FollowGatewayRequest: FollowGatewayRequest;

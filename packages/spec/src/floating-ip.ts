@@ -25,6 +25,8 @@ export interface FloatingIpReport {
   readonly problem: string;
   /** Why the node cannot serve clients. */
   readonly unfit: string;
+  /** The source of the other candidate whose heartbeats claim the address. */
+  readonly holder: string;
 }
 
 export type NodeReport = FloatingIpReport & { readonly node: Node };
@@ -61,6 +63,7 @@ function parseReport(node: Node): NodeReport {
     peers,
     problem,
     unfit,
+    holder: fields["holder"] ?? "",
     role: isKnown && node.status.state !== "DOWN" ? role : "none",
     source: isHostAddress(source) ? source : "",
   };

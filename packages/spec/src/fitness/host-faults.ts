@@ -10,7 +10,10 @@ export const hostFaultKinds = [
   "engine-hung",
   "firewall-rules",
   "starts-failing",
+  "conntrack-full",
   "data-path",
+  "packet-loss",
+  "mtu-black-hole",
   "unstable",
 ] as const;
 
@@ -23,9 +26,21 @@ export interface HostFault {
 }
 
 const detailCharactersMax = 200;
+const networkKinds: readonly HostFaultKind[] = [
+  "firewall-rules",
+  "conntrack-full",
+  "data-path",
+  "packet-loss",
+  "mtu-black-hole",
+];
 
 export function isEngineFault({ kind }: { readonly kind: string }): boolean {
   return kind === "engine-stopped" || kind === "engine-hung";
+}
+
+/** Whether the host can run tasks, but connections to it or through it may fail. */
+export function isNetworkFault({ kind }: Pick<HostFault, "kind">): boolean {
+  return networkKinds.includes(kind);
 }
 
 /** Adds to the faults that the description already has. */

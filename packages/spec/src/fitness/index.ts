@@ -6,6 +6,7 @@ export {
   hostFaultsOf,
   isEngineFault,
   isHostFailure,
+  isNetworkFault,
   withHostFaults,
   withoutHostFaults,
 } from "./host-faults.ts";

@@ -1,6 +1,6 @@
 // The one judgment of a node's health. Scheduling, routing, replica counts, node groups and problems all read it.
 import type { Node } from "@swarmkit/proto/types";
-import { type HostFault, hostFaultsOf, isEngineUnobserved } from "./host-faults.ts";
+import { type HostFault, hostFaultsOf, isEngineUnobserved, isNetworkFault } from "./host-faults.ts";
 
 /** The status messages with which the leader records an outage. Other implementations only display them. */
 export const outageMessages = {
@@ -72,10 +72,6 @@ export function takesTasks(node: Node): boolean {
 /** Tasks still start with a network fault. One firewall change can affect every node, and must not close them all. */
 export function isDisabling(fault: HostFault): boolean {
   return fault.kind !== "unstable" && !isNetworkFault(fault);
-}
-
-function isNetworkFault({ kind }: HostFault): boolean {
-  return kind === "data-path" || kind === "firewall-rules";
 }
 
 function contactOf({ status: { message, state } }: Node): Fitness["contact"] {

@@ -3,8 +3,8 @@ import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 
 export interface PathFault {
-  /** `silent`: the peer does not respond at all. `large`: it responds only to small packets. */
-  readonly kind: "silent" | "large";
+  /** `silent`: the peer does not respond at all. `large`: it responds only to small packets. `lossy`: many probes are lost. */
+  readonly kind: "silent" | "large" | "lossy";
   /** The network in which the probe failed. Empty if the node does not report it. */
   readonly networkId: string;
 }
@@ -34,7 +34,7 @@ export function pathFaultsOf(
     if (!label.startsWith(kindPrefix)) return [];
     const nodeId = label.slice(kindPrefix.length);
     const fault: PathFault = {
-      kind: value === "large" ? "large" : "silent",
+      kind: value === "large" || value === "lossy" ? value : "silent",
       networkId: labels[`${networkPrefix}${nodeId}`] ?? "",
     };
     return [[nodeId, fault] as const];

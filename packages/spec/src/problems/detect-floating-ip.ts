@@ -41,11 +41,22 @@ export function judgeFloatingIp(
     installed.length < Math.min(2, live.length)
       ? "install keepalived on at least two nodes ('swarmctl up' does on managers), and use an unused address of their subnet"
       : "use an unused address of the nodes' subnet";
+  const lost = listReports(nodes).find(
+    (it) =>
+      it.source && !live.includes(it.node) && reports.some(({ holder }) => holder === it.source),
+  );
+  if (holders.length === 0 && lost !== undefined) {
+    const name = nodeName(lost.node);
+    const why = `${name} is down for the managers, but tells the other candidates that it holds the address`;
+    const remedy = `if clients cannot connect, power ${name} off; otherwise, repair its connection to the managers`;
+    return found("floating-ip-unheld", "is on a node that is down", why, { remedy });
+  }
   if (holders.length === 0)
     return found("floating-ip-unheld", "is on no node", obstacles, { remedy: candidateRemedy });
   if (holders.length > 1) {
     const why = `${nameNodes(holders)} do not receive each other's VRRP packets`;
-    const remedy = "allow IP protocol 112 between the nodes, in every firewall and security group";
+    const remedy =
+      "allow IP protocol 112 and UDP port 791 between the nodes, in every firewall and security group";
     return found("floating-ip-conflict", "is on several nodes", why, { remedy });
   }
   if (holders[0]?.role === "elected") {

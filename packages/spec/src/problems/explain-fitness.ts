@@ -2,6 +2,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { type HostFault, judgeFitness } from "../fitness/index.ts";
+import { pathFaultsOf } from "../overlay/index.ts";
 import { advise } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
 import type { Reason } from "./reason.ts";
@@ -40,6 +41,23 @@ export function listFaults(node: Node | undefined): readonly Reason[] {
 export function explainEngine(node: Node): Reason {
   const { remedy, why } = describeFault({ kind: "engine-stopped", detail: "" }, nodeName(node));
   return { why, remedy };
+}
+
+/** A node that drops large packets soon loses its session, so only its peers can report that. */
+export function explainSilence(node: Node, nodes: Iterable<Node>): readonly Reason[] {
+  const isSeen = [...nodes].some(
+    (it) =>
+      it.status.state === "READY" &&
+      pathFaultsOf(it.description?.engine).get(node.id)?.kind === "large",
+  );
+  return isSeen ? [explainBlackHole(nodeName(node))] : [];
+}
+
+function explainBlackHole(name: string): Reason {
+  return {
+    why: `${name} answers small packets, but large ones are dropped on the way (an MTU black hole)`,
+    remedy: `raise the MTU of the switches, tunnels and routers between ${name} and the other nodes, or lower that of the hosts' interfaces; 'ping -M do -s 1472 HOST' tests 1500 bytes`,
+  };
 }
 
 function describeFault({ detail, kind }: HostFault, name: string): FaultExplanation {
@@ -87,6 +105,31 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
         why: `${name} works now, but its ${detail || "engine or disk"} has failed repeatedly`,
         remedy: `wait a minute if you have repaired it, or check the logs on ${name} ('dmesg', 'journalctl -u swarmd -u docker')`,
       };
+    default:
+      return describeNetworkFault(kind, detail, name);
+  }
+}
+
+function describeNetworkFault(
+  kind: "conntrack-full" | "data-path" | "mtu-black-hole" | "packet-loss",
+  detail: string,
+  name: string,
+): FaultExplanation {
+  switch (kind) {
+    case "conntrack-full":
+      return {
+        summary: "has a nearly full conntrack table",
+        why: `the connection tracking table of ${name} is over 90% full, and a full one drops new connections`,
+        remedy: `raise its limit on ${name} ('sysctl -w net.netfilter.nf_conntrack_max=${2 * Number(detail) || "NUMBER"}', and in /etc/sysctl.d), and look for the source of the connections ('conntrack -L')`,
+      };
+    case "packet-loss":
+      return {
+        summary: "loses packets",
+        why: `many packets are lost between ${name} and every other node that it measures`,
+        remedy: `check the network link of ${name} for errors and overload ('ip -s link'), and its cable and switch port`,
+      };
+    case "mtu-black-hole":
+      return { summary: "cannot exchange large packets", ...explainBlackHole(name) };
     case "data-path":
       return {
         summary: "is cut off from the overlay networks",

@@ -32,7 +32,7 @@ export {
   suggestStartPeriod,
 } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
-export { explainFault } from "./explain-fitness.ts";
+export { explainFault, explainSilence } from "./explain-fitness.ts";
 export type { PendingCheck } from "./explain-health-check.ts";
 export { supportsOverlays } from "./explain-networks.ts";
 export { explainNowhere } from "./explain-nowhere.ts";

@@ -16,7 +16,7 @@ import { advise, formatAction } from "../text/action.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { adviseOnFailedDrain } from "./explain-data.ts";
-import { explainFault, listFaults } from "./explain-fitness.ts";
+import { explainFault, explainSilence, listFaults } from "./explain-fitness.ts";
 import { adviceToKeepData, explainNode } from "./explain-task.ts";
 import { isPending } from "./membership.ts";
 import { type Detection, type Verdicts, warning } from "./problem.ts";
@@ -142,7 +142,12 @@ export function findNodeProblem(
   const { contact } = judgeFitness(node);
   const severity = spec.availability === "DRAIN" ? "warning" : "error";
   const fault = contact === "outage" ? undefined : explainFault(node);
-  if (managerStatus?.reachability === "UNREACHABLE") {
+  const isUnreachable = managerStatus?.reachability === "UNREACHABLE";
+  const causes =
+    fault || (contact === "connected" && !isUnreachable)
+      ? []
+      : explainSilence(node, nodes.values());
+  if (isUnreachable) {
     const why = "the leader cannot reach this manager, so it does not count toward the quorum";
     const remedy =
       contact === "connected"
@@ -152,7 +157,12 @@ export function findNodeProblem(
       fault ? "node-fault" : "manager-unreachable",
       "error",
       fault?.summary ?? "is unreachable",
-      [...listFaults(node), ...(contact === "connected" ? listReports(node) : []), { why, remedy }],
+      [
+        ...causes,
+        ...listFaults(node),
+        ...(contact === "connected" ? listReports(node) : []),
+        { why, remedy },
+      ],
     );
   }
   if (fault !== undefined)
@@ -165,7 +175,10 @@ export function findNodeProblem(
   // Every node is UNKNOWN for a moment after a leader election.
   if (status.state === "UNKNOWN") return undefined;
   if (status.state !== "READY") {
-    return report("node-down", severity, `is ${status.state.toLowerCase()}`, explainNode(node));
+    return report("node-down", severity, `is ${status.state.toLowerCase()}`, [
+      ...causes,
+      ...explainNode(node),
+    ]);
   }
   const unmoved = explainUnmoved(node, moves);
   const reasons = [...listReports(node), ...explainPaths(node, nodes)];

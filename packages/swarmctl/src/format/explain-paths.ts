@@ -83,6 +83,11 @@ function explainPath(pair: Pair, { kind, networkId }: PathFault, encryptsAll: bo
     const why = `only small packets get through between ${names}`;
     return { why, remedy: adviseOnMtu(pair, options) };
   }
+  if (kind === "lossy") {
+    const remedy =
+      "check both hosts' links for errors and overload ('ip -s link'), and the network between them";
+    return { why: `many packets are lost between ${names}`, remedy };
+  }
   const isOfOne = network !== undefined && !isIngress(network);
   const where = isOfOne ? `network ${network.spec.annotations.name}` : "the swarm's networks";
   return {

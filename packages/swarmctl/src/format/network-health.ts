@@ -8,6 +8,7 @@ import type { Reason } from "@swarmkit/spec/problems";
 import {
   explainFull,
   explainOverlaps,
+  explainSilence,
   findTakenPorts,
   supportsOverlays,
 } from "@swarmkit/spec/problems";
@@ -49,7 +50,10 @@ export function findNetworkHealth(
     ...(nat.length > 0 && { nat }),
     findings: [
       ...(encryptsNetworks(cluster?.spec) ? explainOlderManagers(nodes) : []),
-      ...shown.flatMap((node) => explainNode(node)),
+      ...shown.flatMap((node) => [
+        ...(isUp(node) ? [] : explainSilence(node, nodes)),
+        ...explainNode(node),
+      ]),
       ...shown.filter(isUp).flatMap((node) => explainProblems(node)),
       ...findBrokenPaths(nodes, wanted, cluster),
       ...networks.flatMap((network) => [

@@ -79,8 +79,6 @@ test.each(listSeeds("1+30"))(
     for (const source of numbers.map((it) => `192.0.2.${it}`)) {
       const mayRun = known.includes(source) && planned.peers.includes(source);
       expect(chooseStep(planned, source, undefined)).toBe(mayRun ? "run" : "stop");
-      for (const running of [address, undefined])
-        expect(chooseStep(planned, source, running, true)).not.toBe("run");
     }
   },
 );
@@ -217,4 +215,36 @@ test("the remedy fits the cause", () => {
   expect(remedy({ ...node, spec: { ...node.spec, availability: "DRAIN" } })).toContain(
     "node activate n1",
   );
+});
+
+test("the leader overrules every holder but the one that has reported last", () => {
+  const holder = (number: number, index: number): Node => {
+    const node = reporting(number, { role: "holder" });
+    return { ...node, meta: { ...node.meta, version: { index } } };
+  };
+  expect(plan([holder(1, 5), reporting(2, { role: "standby" })]).overruled).toEqual([]);
+  expect(plan([holder(1, 5), holder(2, 9), holder(3, 7)]).overruled.toSorted()).toEqual([
+    "192.0.2.1",
+    "192.0.2.3",
+  ]);
+});
+
+test("a node that is down but still claims the address is named", () => {
+  const holder = reporting(1, { role: "holder" });
+  const down = { ...holder, status: { ...holder.status, state: "DOWN" } };
+  const standby = reporting(2, { role: "standby", holder: "192.0.2.1" });
+  expect(judgeFloatingIp(address, [down, standby]).reasons[0].remedy).toContain("power n1 off");
+});
+
+test("a deaf second holder makes the takeover executable run every five seconds at most", () => {
+  const schedule = new TakeoverSchedule();
+  const sent = plan([reporting(1, { role: "holder", peers: "192.0.2.1" })]);
+  const runs: number[] = [];
+  for (let second = 0; second <= 12; second++) {
+    schedule.contest();
+    if (!schedule.isDue(sent, true, second * 1000)) continue;
+    runs.push(second);
+    schedule.end("", second * 1000);
+  }
+  expect([runs, schedule.isRouted]).toEqual([[0, 5, 10], true]);
 });

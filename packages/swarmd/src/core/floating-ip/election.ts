@@ -1,7 +1,7 @@
 // A node's part in the election of the floating IP's holder.
 import type { FloatingIpPlan, Task } from "@swarmkit/proto/types";
 import { parseIpv4, parseSubnet } from "@swarmkit/spec";
-import { type HostFault, isEngineFault } from "@swarmkit/spec/fitness";
+import { type HostFault, isEngineFault, isNetworkFault } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { isAvailable } from "@swarmkit/spec/health";
 import type { Millis } from "../lib/time.ts";
@@ -49,12 +49,18 @@ export function judgeServing({
   if (!isRouting) weights.set("the routing mesh is not ready", 6);
   if (hasGateway && !tasks.some(isProxy)) weights.set("the gateway's proxy is not running", 5);
   for (const { kind } of faults) {
-    if (isEngineFault({ kind }) || kind === "data-path" || kind === "firewall-rules")
-      weights.set(`host fault: ${kind}`, 2);
+    if (isEngineFault({ kind }) || isNetworkFault({ kind })) weights.set(`host fault: ${kind}`, 2);
   }
   if (isDrained) weights.set("the node is drained", 1);
   const total = [...weights.values()].reduce((sum, weight) => sum + weight, 0);
   return { grade: Math.min(total, worstGrade), reason: [...weights.keys()].join(", ") };
+}
+
+export function withDefects(serving: Serving, reasons: readonly string[], weight: number): Serving {
+  return {
+    grade: Math.min(serving.grade + reasons.length * weight, worstGrade),
+    reason: [serving.reason, ...reasons].filter(Boolean).join(", "),
+  };
 }
 
 /** Only a node of a better grade preempts the holder. `rank` is the node's position among the peers. */
@@ -91,19 +97,17 @@ export function chooseLink(
 
 /**
  * `running` is the address that keepalived is configured with. A node that starts before the holder advertises to it
- * would become a second holder, and so would one that is isolated. Both run only while ARP finds no other owner.
+ * would become a second holder, so it runs only while ARP finds no other owner.
  * A previous address stays until the new one has proved usable.
  */
 export function chooseStep(
   { address, holderPeers, peers }: FloatingIpPlan,
   source: string,
   running: string | undefined,
-  isIsolated = false,
 ): "run" | "probe" | "wait" | "stop" {
-  const run = isIsolated ? "probe" : "run";
   if (address === "") return "stop";
-  if (running === address) return source === "" ? "wait" : peers.includes(source) ? run : "stop";
-  if (holderPeers.length > 0) return holderPeers.includes(source) ? run : "stop";
+  if (running === address) return source === "" ? "wait" : peers.includes(source) ? "run" : "stop";
+  if (holderPeers.length > 0) return holderPeers.includes(source) ? "run" : "stop";
   return peers.includes(source) ? "probe" : "wait";
 }
 
@@ -135,11 +139,17 @@ export class TakeoverSchedule {
   /** Until then, the node leaves the address to other candidates. */
   yieldsUntil: Millis = 0;
   #endedAt: Millis = -Infinity;
+  #isContested = false;
 
   /** The cloud may have routed the address to another node. */
   lose(): void {
     this.isRouted = false;
     this.#endedAt = -Infinity;
+  }
+
+  /** A second holder has been heard. One that is deaf keeps advertising, which must not flood the cloud's API. */
+  contest(): void {
+    this.#isContested = true;
   }
 
   /**
@@ -148,13 +158,15 @@ export class TakeoverSchedule {
    */
   isDue(plan: FloatingIpPlan, isFit: boolean, now: Millis): boolean {
     const isConfirmed = plan.holderPeers.length > 0;
-    if (this.isRouted) return isFit && isConfirmed && now >= this.#endedAt + takeoverRepeatMs;
+    if (this.isRouted && !this.#isContested)
+      return isFit && isConfirmed && now >= this.#endedAt + takeoverRepeatMs;
     return (isFit || isConfirmed) && now >= this.#endedAt + takeoverRetryMs;
   }
 
   /** A failed repetition has no penalty, because the cloud still routes the address here. */
   end(failure: string, now: Millis): void {
     this.failure = failure;
+    this.#isContested = false;
     this.isRouted ||= failure === "";
     this.yieldsUntil = this.isRouted ? 0 : now + takeoverPenaltyMs;
     this.#endedAt = now;

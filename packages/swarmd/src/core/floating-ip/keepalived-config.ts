@@ -1,11 +1,14 @@
 // The configuration of swarmd's own keepalived, and the firewall rules that let its peers reach it.
 import { floatingIpLabel } from "@swarmkit/spec/floating-ip";
 import { type Link, silencePenalty } from "./election.ts";
+import { heartbeatPort } from "./peer-claims.ts";
 
 export interface VrrpInstance extends Link {
   readonly address: string;
   readonly routerId: number;
   readonly peers: readonly string[];
+  /** Whether the holder sends no periodic announcements. */
+  readonly isQuiet?: boolean;
 }
 
 /**
@@ -14,11 +17,15 @@ export interface VrrpInstance extends Link {
  *
  * The holder announces the address every second, because it cannot hear a second holder that is isolated.
  *
+ * A standby takes over after 1.5 s. With a loss of 2%, three advertisements in a row are lost every few hours, so that time
+ * has five of them if keepalived allows it.
+ *
  * Without a peer, keepalived falls back to multicast, and drops the address when it gets one. The floating IP stands in.
  */
 export function toKeepalivedConfig(
-  { address, device, peers, routerId, source }: VrrpInstance,
+  { address, device, isQuiet, peers, routerId, source }: VrrpInstance,
   directory: string,
+  hasDownTimer: boolean,
 ): string {
   const others = peers.filter((peer) => peer !== source);
   const check = (name: string, command: string): string =>
@@ -30,7 +37,7 @@ export function toKeepalivedConfig(
   vrrp_check_unicast_src
   vrrp_higher_prio_send_advert true
   vrrp_garp_master_delay 1
-  vrrp_garp_master_refresh 1
+  vrrp_garp_master_refresh ${isQuiet ? 0 : 1}
   script_user root
   enable_script_security
 }
@@ -39,11 +46,14 @@ ${check("informed", `/bin/sh -c 'rm ${directory}/informed || ip -o address show 
 track_file priority {
   file ${directory}/priority
 }
+track_file abstains {
+  file ${directory}/abstains
+}
 vrrp_instance swarmkit {
   interface ${device}
   virtual_router_id ${routerId}
   priority 1
-  advert_int 0.5
+  ${hasDownTimer ? "advert_int 0.3\n  down_timer_adverts 5" : "advert_int 0.5"}
   unicast_src_ip ${source}
   unicast_peer {
     ${others.join("\n    ") || address}
@@ -53,13 +63,14 @@ vrrp_instance swarmkit {
   }
   track_file {
     priority weight 1
+    abstains weight 0
   }
   track_script {
     alive weight -${silencePenalty}
     informed
   }
   notify_master "/bin/touch ${directory}/elected"
-  notify_master_rx_lower_pri "/bin/touch ${directory}/elected"
+  notify_master_rx_lower_pri "/bin/touch ${directory}/contested"
 }
 `;
 }
@@ -68,12 +79,17 @@ vrrp_instance swarmkit {
 export function allowPeers(listed: readonly string[], peers: readonly string[]): readonly string[] {
   const suffix = `-m comment --comment ${floatingIpLabel} -j ACCEPT`;
   const own = listed.filter((line) => line.replaceAll('"', "").endsWith(suffix));
-  const isFrom = (line: string, peer: string): boolean => line.includes(` -s ${peer}/32 `);
-  const stale = own.filter((line) => !peers.some((peer) => isFrom(line, peer)));
-  const missing = peers.filter((peer) => !own.some((line) => isFrom(line, peer)));
+  const wanted = peers.flatMap((peer) => [
+    { peer, isUdp: false, match: "-p 112" },
+    { peer, isUdp: true, match: `-p udp --dport ${heartbeatPort}` },
+  ]);
+  const isSame = (line: string, { isUdp, peer }: (typeof wanted)[number]): boolean =>
+    line.includes(` -s ${peer}/32 `) && line.includes(" --dport ") === isUdp;
+  const stale = own.filter((line) => !wanted.some((rule) => isSame(line, rule)));
+  const missing = wanted.filter((rule) => !own.some((line) => isSame(line, rule)));
   const lines = [
     ...stale.map((line) => line.replace("-A", "-D")),
-    ...missing.map((peer) => `-I INPUT -s ${peer}/32 -p 112 ${suffix}`),
+    ...missing.map(({ match, peer }) => `-I INPUT -s ${peer}/32 ${match} ${suffix}`),
   ];
   // Nothing is listed on a host without iptables.
   return listed.length === 0 || lines.length === 0 ? [] : ["*filter", ...lines, "COMMIT"];

@@ -24,7 +24,12 @@ export function planFloatingIp(view: ReadView): FloatingIpPlan {
   const holderPeers = peers.filter((peer) =>
     holders.some((it) => it.peers.split(",").includes(peer)),
   );
-  return { address, peers, holderPeers, hasGateway: findGateway(view) !== undefined };
+  // The holder that has reported last is certainly connected, and already has the clients' connections.
+  const overruled = holders
+    .toSorted((left, right) => right.node.meta.version.index - left.node.meta.version.index)
+    .slice(1)
+    .map(({ source }) => source);
+  return { address, peers, holderPeers, hasGateway: findGateway(view) !== undefined, overruled };
 }
 
 /** Returns a field for a session message. */

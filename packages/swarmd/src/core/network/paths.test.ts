@@ -25,6 +25,7 @@ test("each peer is probed once, on the ingress network if both nodes are on it",
   });
   expect(choosePaths(map, "n2")).toMatchObject([
     { nodeId: "n3", networkId: "a", address: "10.0.1.3" },
+    { nodeId: "n5", isLost: true, isSampled: false, hasTasks: false },
     { nodeId: "n1", networkId: "mesh", address: "10.0.0.1" },
   ]);
 });

@@ -33,6 +33,8 @@ export interface Path {
   readonly hasTasks: boolean;
   /** Whether this node reports the path's faults. */
   readonly isSampled: boolean;
+  /** Whether the other node is down for the managers, and this node looks for the reason. */
+  readonly isLost: boolean;
   /** Whether the other node is a Docker Engine node. */
   readonly isForeign: boolean;
 }
@@ -63,16 +65,18 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   }
   const sorted = [...byNode.keys()].sort();
   const sample = new Set<string>();
+  const lost = new Set<string>();
   return [...sorted.filter((id) => id > ownId), ...sorted.filter((id) => id < ownId)].flatMap(
     (nodeId) =>
       [...(byNode.get(nodeId) ?? [])].flatMap(([id, shared], position) => {
         const [endpoint] = shared;
         const { byGossip: isForeign, networkId, nodeAddress: hostAddress, state } = endpoint;
-        // A node that is known to be down needs no report.
-        if (!isForeign && state !== "DRAINING" && sample.size < sampledNodesMax) sample.add(nodeId);
+        const group = state === "DRAINING" ? lost : sample;
+        if (!isForeign && group.size < sampledNodesMax) group.add(nodeId);
+        const isLost = lost.has(nodeId) && position === 0;
         const isSampled = sample.has(nodeId) && position < portsMax;
         const hasTasks = routed.has(id);
-        if (!hasTasks && !isSampled) return [];
+        if (!hasTasks && !isSampled && !isLost) return [];
         const address = bare(endpoint.address);
         const usable = map.networks.get(networkId)?.ingress ? [endpoint] : shared;
         const targets = usable.map((it) => ({
@@ -88,6 +92,7 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
           hostAddress,
           hasTasks,
           isSampled,
+          isLost,
           isForeign,
         };
       }),
@@ -136,6 +141,13 @@ export class PathTracker {
       this.#failed.set(nodeId, { fault, rounds });
     }
     return this.#describe() !== before;
+  }
+
+  /** Whether a path has dropped large packets once, which the next round confirms or clears. */
+  get isInDoubt(): boolean {
+    return this.#failed
+      .values()
+      .some((it) => it.fault.kind === "large" && it.rounds < failedRoundsMin);
   }
 
   get faults(): ReadonlyMap<string, PathFault> {

@@ -64,6 +64,11 @@ export class Reachability {
     return this.#states.get(id)?.isSilent ?? false;
   }
 
+  isAnswering({ id }: Path): boolean {
+    const { hasAnswered = false, isSilent } = this.#states.get(id) ?? {};
+    return hasAnswered && !isSilent;
+  }
+
   /** An early sign of silence, for decisions that have other evidence too. */
   isInDoubt({ id }: Path): boolean {
     return (this.#states.get(id)?.missedRounds ?? 0) >= doubtRoundsMin;

@@ -2,7 +2,7 @@
 // network, and the engine refuses an overlay network that overlaps one of its bridges.
 import { readFileSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
-import { isInSubnet, parseSubnet, type Subnet, subnetAt } from "@swarmkit/spec";
+import { formatIpv4, isInSubnet, parseSubnet, type Subnet, subnetAt } from "@swarmkit/spec";
 
 const ownDevice = /^(lo$|sk-)/;
 const engineBridge = /^br-[0-9a-f]{12}$/;
@@ -43,6 +43,19 @@ export function parseRoutes(table: string): readonly DeviceSubnet[] {
     if (prefixBits < routePrefixBitsMin) return [];
     return [{ device, subnet: subnetAt(toNumber(destination), prefixBits) }];
   });
+}
+
+/** Returns the gateway of the device's default route, from the contents of /proc/net/route. */
+export function findRouter(table: string, device: string): string | undefined {
+  const [, , gateway] =
+    table
+      .split("\n")
+      .map((line) => line.split(/\s+/))
+      .find(
+        ([name, , via = "", , , , , mask]) =>
+          name === device && mask === "00000000" && toNumber(via) !== 0,
+      ) ?? [];
+  return gateway === undefined ? undefined : formatIpv4(toNumber(gateway));
 }
 
 function toNumber(hex: string): number {

@@ -386,7 +386,7 @@ export class SwarmNode {
       swarmId: security.identity.organization,
       file: `${paths.worker}/floating-ip.json`,
       changed: () => this.#agent?.describeAgain(),
-      isIsolated: () => executor.networks?.isIsolated === true,
+      countSilentNodes: () => executor.networks?.silentNodes ?? 0,
       facts: () => {
         const { faults } = this.#condition;
         const isRouting = executor.networks === undefined || executor.networks.isRouting;

@@ -2,7 +2,6 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { createSocket } from "node:dgram";
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import type { FloatingIpPlan } from "@swarmkit/proto/types";
@@ -13,7 +12,6 @@ import {
   chooseLink,
   chooseStep,
   PeerList,
-  toPriority,
   worstGrade,
 } from "../../../core/floating-ip/election.ts";
 import { systemClock } from "../../base/clock.ts";
@@ -21,18 +19,15 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { listOwnLinks } from "../../base/own-address.ts";
 import { pause } from "../../base/pause.ts";
-import { sendDatagram } from "../../base/send-datagram.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
-import { changeLinks, readKernel } from "../../worker/network/kernel-tools.ts";
+import { Arbitration } from "./arbitration.ts";
+import { findOwner } from "./find-owner.ts";
 import { isKeepalivedInstalled, Keepalived } from "./keepalived.ts";
 import { Takeover } from "./takeover.ts";
 
 const roundMs = 400;
 const retryMs = 3000;
-/** The waits for an ARP reply. The last one outlasts the kernel's second request. */
-const probeWaitsMs = [50, 1150];
 const handoverMsMax = 4000;
-const discardPort = 9;
 
 export interface CandidateOptions {
   readonly flags: SwarmdFlags;
@@ -45,7 +40,7 @@ export interface CandidateOptions {
   };
   /** Undefined while swarmd is starting. */
   readonly judge: () => Serving | undefined;
-  readonly isIsolated: () => boolean;
+  readonly countSilentNodes: () => number;
   readonly changed: () => void;
 }
 
@@ -55,6 +50,7 @@ export class Candidate {
   readonly #options: CandidateOptions;
   readonly #keepalived: Keepalived;
   readonly #takeover: Takeover | undefined;
+  readonly #arbitration: Arbitration;
   readonly #stopping = new AbortController();
   readonly #peers = new PeerList();
   #loop: Promise<void> | undefined;
@@ -66,6 +62,23 @@ export class Candidate {
       `/run/swarmkit-vrrp-${digest(stateDir).toString("hex", 0, 4)}`,
     );
     this.#takeover = floatingIpTakeover ? new Takeover(floatingIpTakeover) : undefined;
+    this.#arbitration = new Arbitration({
+      keepalived: this.#keepalived,
+      // A cloud's network answers ARP requests itself.
+      trustsArp: this.#takeover === undefined,
+      facts: ({ source }) => {
+        const serving = options.judge();
+        const isYielding = systemClock.now() < (this.#takeover?.schedule.yieldsUntil ?? 0);
+        return (
+          serving && {
+            serving: isYielding ? { ...serving, grade: worstGrade } : serving,
+            isHolder: this.#isHolder(),
+            silentNodes: options.countSilentNodes(),
+            isOverruled: options.orders().plan.overruled.includes(source),
+          }
+        );
+      },
+    });
     this.#peers.update(this.#keepalived.instance?.peers ?? [], systemClock.now());
     // A first description without the report would remove this node from its peers' lists.
     this.#publish(options.orders().plan, "");
@@ -97,6 +110,7 @@ export class Candidate {
   async #run(): Promise<void> {
     const { orders } = this.#options;
     const { signal } = this.#stopping;
+    using _ = this.#arbitration.start();
     while (!signal.aborted && (orders().plan.address || this.report || this.#keepalived.instance)) {
       const { plan } = orders();
       const obstacle = await this.#follow(plan).catch(messageOf);
@@ -123,26 +137,21 @@ export class Candidate {
     }
     const link = this.#findLink(address);
     const source = typeof link === "string" ? "" : link.source;
-    const isIsolated = this.#options.isIsolated();
-    const step = chooseStep(plan, source, keepalived.instance?.address, isIsolated);
+    const step = chooseStep(plan, source, keepalived.instance?.address);
     if (step === "stop") await keepalived.stop();
     if (typeof link === "string") return link;
     // A cloud's network answers ARP requests itself.
     if (step === "probe" && !this.#takeover) {
       const mac = await findOwner(address, link, this.#stopping.signal);
       if (plan !== this.#options.orders().plan || this.#stopping.signal.aborted) return undefined;
-      if (mac !== undefined) {
-        if (keepalived.instance?.address === address) await keepalived.stop();
-        return isIsolated
-          ? `no other node answers over the overlay network, so it leaves the address to ${mac}`
-          : `the address is in use by ${mac}`;
-      }
+      if (mac !== undefined) return `the address is in use by ${mac}`;
     }
     const routerId = 1 + (digest(this.#options.swarmId).readUInt16BE() % 255);
     if (step === "stop" || step === "wait") return undefined;
     if (address !== keepalived.instance?.address) this.#takeover?.reset();
-    await keepalived.run({ ...link, address, peers, routerId });
-    return undefined;
+    const { isQuiet = false, problem } = this.#arbitration.verdict ?? {};
+    await keepalived.run({ ...link, address, peers, routerId, isQuiet });
+    return problem || undefined;
   }
 
   /** Returns the failure of the takeover executable. */
@@ -153,13 +162,11 @@ export class Candidate {
     if (!isHolder) takeover?.cancel();
     if (instance === undefined) return undefined;
     const now = systemClock.now();
-    const grade = this.#options.judge()?.grade;
-    if (isHolder && this.#keepalived.takeElection()) takeover?.schedule.lose();
-    if (isHolder && takeover?.schedule.isDue(plan, grade === 0, now)) void takeover.run(instance);
-    const offered = takeover && now < takeover.schedule.yieldsUntil ? worstGrade : grade;
-    const rank = isHolder ? "holder" : instance.peers.indexOf(instance.source);
-    const priority = offered === undefined ? undefined : toPriority(offered, rank);
-    this.#keepalived.beat(priority, process.uptime() * 1000);
+    const isFit = this.#arbitration.verdict?.reason === "";
+    if (isHolder && this.#keepalived.takeEvent("elected")) takeover?.schedule.lose();
+    if (isHolder && this.#keepalived.takeEvent("contested")) takeover?.schedule.contest();
+    if (isHolder && takeover?.schedule.isDue(plan, isFit, now)) void takeover.run(instance);
+    this.#keepalived.beat(process.uptime() * 1000);
     return instance.address === plan.address ? takeover?.schedule.failure : undefined;
   }
 
@@ -171,9 +178,9 @@ export class Candidate {
     const won = this.#takeover?.schedule.isRouted === false ? "elected" : "holder";
     const role = instance?.address !== plan.address ? "none" : this.#isHolder() ? won : "standby";
     const peers = instance?.peers.join() ?? "";
-    const unfit = (instance && this.#options.judge()?.reason) ?? "";
+    const { holder = "", reason: unfit = "" } = (instance && this.#arbitration.verdict) ?? {};
     const address = instance || problem || plan.peers.includes(source) ? plan.address : "";
-    const report: FloatingIpReport = { address, source, peers, role, problem, unfit };
+    const report: FloatingIpReport = { address, source, peers, role, problem, unfit, holder };
     const isRelevant = source !== "" || this.#options.orders().isManager || isKeepalivedInstalled();
     const text = plan.address && isRelevant ? JSON.stringify(report) : "";
     if (text === this.report) return;
@@ -195,33 +202,6 @@ export class Candidate {
 
 function digest(text: string): Buffer {
   return createHash("sha256").update(text).digest();
-}
-
-/**
- * Returns the MAC address of another device that answers for an address. Node.js has no raw sockets, so the kernel has
- * to ask. `use` makes it ask even for an address of this host, but needs iproute2 5.16. A datagram covers older versions.
- */
-async function findOwner(
-  address: string,
-  { device }: Link,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const entry = `${address} dev ${device}`;
-  await changeLinks([`neighbor flush to ${entry}`]);
-  await changeLinks([`neighbor replace ${entry} use`], { isForced: true });
-  const socket = createSocket("udp4").on("error", () => undefined);
-  try {
-    sendDatagram(socket, new Uint8Array(1), discardPort, address);
-    for (const waitMs of probeWaitsMs) {
-      await pause(systemClock, waitMs, signal);
-      const words = ["neighbor", "show", "to", address, "dev", device];
-      const [found] = await readKernel<{ readonly lladdr?: string }>("ip", words);
-      if (found?.lladdr !== undefined) return found.lladdr;
-    }
-    return undefined;
-  } finally {
-    socket.close();
-  }
 }
 
 /** Whether the host is shutting down, or swarmd has been removed or replaced by a release that ignores keepalived. */

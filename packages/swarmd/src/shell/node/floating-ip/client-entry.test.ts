@@ -21,7 +21,7 @@ test("tasks wait for a load balancer only if the node has just stopped being rea
     log: silentLogger,
     swarmId: "swarm",
     changed: () => undefined,
-    isIsolated: () => false,
+    countSilentNodes: () => 0,
     facts: () => ({ faults: [], isRouting, tasks: [] }),
   });
   await entry.open();

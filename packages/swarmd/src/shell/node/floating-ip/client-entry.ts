@@ -27,7 +27,13 @@ export interface ClientEntryOptions extends Omit<CandidateOptions, "judge" | "or
 
 /** The time for a load balancer to count several failed checks. */
 const balancerMs = 10_000;
-const noPlan: FloatingIpPlan = { address: "", peers: [], holderPeers: [], hasGateway: false };
+const noPlan: FloatingIpPlan = {
+  address: "",
+  peers: [],
+  holderPeers: [],
+  hasGateway: false,
+  overruled: [],
+};
 
 type Orders = ReturnType<CandidateOptions["orders"]> & { readonly isDrained: boolean };
 
@@ -44,7 +50,8 @@ export async function readOrders(file: string, swarmId: string): Promise<Orders 
     .then(JSON.parse)
     .catch(() => undefined);
   if (saved === undefined) return undefined;
-  return saved?.swarmId === swarmId ? saved.orders : noOrders;
+  if (saved?.swarmId !== swarmId) return noOrders;
+  return { ...saved.orders, plan: { ...noPlan, ...saved.orders.plan } };
 }
 
 export class ClientEntry {
@@ -138,11 +145,14 @@ export class ClientEntry {
     return facts && judgeServing({ ...facts, isDrained, hasGateway: plan.hasGateway });
   }
 
-  /** Omits the holder's peers, which may have changed by the next start. A node becomes a peer only after it has reported. */
+  /** Omits what is known about the holders, which may have changed by the next start. A node becomes a peer only after it has reported. */
   #save(): void {
     if (!this.report && !this.#listener && !this.#isSaved) return;
     const { file, swarmId } = this.#options;
-    const orders = { ...this.#orders, plan: { ...this.#orders.plan, holderPeers: [] } };
+    const orders = {
+      ...this.#orders,
+      plan: { ...this.#orders.plan, holderPeers: [], overruled: [] },
+    };
     this.#isSaved = true;
     this.#saving = this.#saving
       .then(() => atomicWrite(file, JSON.stringify({ swarmId, orders }), 0o600))

@@ -28,8 +28,8 @@ test("a swarmd in a crash loop does not count as alive, but stays in the electio
   const directory = mkdtempSync(join(tmpdir(), "keepalived-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const keepalived = new Keepalived(directory);
-  keepalived.beat(253, 3000);
-  expect(readdirSync(directory).sort()).toEqual(["informed", "priority"]);
-  keepalived.beat(253, 10_000);
+  keepalived.beat(3000);
+  expect(readdirSync(directory).sort()).toEqual(["informed"]);
+  keepalived.beat(10_000);
   expect(readdirSync(directory)).toContain("alive");
 });

@@ -1,9 +1,10 @@
 // swarmd's own keepalived process. It outlives swarmd, and shares no file with another keepalived on the host.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { floatingIpLabel } from "@swarmkit/spec/floating-ip";
+import type { Verdict } from "../../../core/floating-ip/arbiter.ts";
 import {
   allowPeers,
   toKeepalivedConfig,
@@ -38,10 +39,18 @@ export function isKeepalivedInstalled(): boolean {
   return findExecutable("keepalived", { searchPath, directory: "/" }) !== undefined;
 }
 
+/** Whether keepalived is 2.2.3 or later. It prints its version to standard error. */
+function hasDownTimer(): boolean {
+  const { stderr } = spawnSync("keepalived", ["--version"], { env: { PATH: searchPath } });
+  const [version = ""] = /(?<=v)[\d.]+/.exec(String(stderr)) ?? [];
+  return version.localeCompare("2.2.3", "en", { numeric: true }) >= 0;
+}
+
 export class Keepalived {
   readonly #directory: string;
   #started: { readonly instance: VrrpInstance; readonly daemon: HostProcess } | undefined;
   #firewallDueAt = 0;
+  #hasDownTimer: boolean | undefined;
 
   /** Adopts the process of an earlier swarmd. The directory is in memory, so a hung disk cannot block its use. */
   constructor(directory: string) {
@@ -68,7 +77,8 @@ export class Keepalived {
   async run(instance: VrrpInstance): Promise<void> {
     if (instance.address !== this.instance?.address) await this.stop();
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    const config = toKeepalivedConfig(instance, this.#directory);
+    this.#hasDownTimer ??= hasDownTimer();
+    const config = toKeepalivedConfig(instance, this.#directory, this.#hasDownTimer);
     const isChanged = config !== this.#read("keepalived.conf");
     if (isChanged || systemClock.now() >= this.#firewallDueAt) await this.#allow(instance.peers);
     this.#write("keepalived.conf", config);
@@ -77,18 +87,23 @@ export class Keepalived {
     this.#write("started.json", JSON.stringify(this.#started));
   }
 
-  /** Tells keepalived that swarmd is alive. Without a priority, the previous one stays. */
-  beat(priority: number | undefined, uptimeMs: number): void {
-    if (priority !== undefined) this.#write("priority", `${priority}\n`);
+  /** keepalived watches both files, and reacts at once. */
+  compete({ abstains, priority }: Pick<Verdict, "abstains" | "priority">): void {
+    this.#write("priority", `${priority}\n`);
+    this.#write("abstains", `${Number(abstains)}\n`);
+  }
+
+  /** Tells keepalived that swarmd is alive. */
+  beat(uptimeMs: number): void {
     writeFileSync(this.#path("informed"), "");
     if (uptimeMs >= uptimeMsMin) writeFileSync(this.#path("alive"), "");
   }
 
-  /** Whether this node has won an election since the last call, possibly against a second holder. */
-  takeElection(): boolean {
-    const isElected = existsSync(this.#path("elected"));
-    if (isElected) rmSync(this.#path("elected"));
-    return isElected;
+  /** Whether this node has won an election, or heard a second holder, since the last call. */
+  takeEvent(name: "elected" | "contested"): boolean {
+    const hasHappened = existsSync(this.#path(name));
+    if (hasHappened) rmSync(this.#path(name));
+    return hasHappened;
   }
 
   /** On SIGTERM, a holder tells its peers to take over at once. */
@@ -110,7 +125,8 @@ export class Keepalived {
 
   async #spawn(): Promise<HostProcess> {
     // keepalived tolerates no miss in its first check.
-    this.beat(0, uptimeMsMin);
+    this.beat(uptimeMsMin);
+    this.compete({ abstains: false, priority: 0 });
     const words = [
       "--dont-fork",
       "--vrrp",

@@ -133,8 +133,8 @@ export interface HostNetworks {
   readonly facts: NetworkFacts;
   /** Whether the kernel has the routing mesh, possibly from an earlier swarmd. Undefined until that is known. */
   readonly isRouting?: boolean | undefined;
-  /** Whether the other nodes have all stopped answering. */
-  readonly isIsolated?: boolean;
+  /** The number of nodes that this one probes, if none has answered for a second. Otherwise 0. */
+  readonly silentNodes?: number;
   /** The data path address, if this node shares an unencrypted network with another. */
   readonly plaintextAddress?: string | undefined;
   /** Called when a task is added to this node or its status changes. */

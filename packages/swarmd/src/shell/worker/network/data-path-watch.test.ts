@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createPrng } from "../../../core/lib/prng.ts";
 import {
   aCarriedNetwork,
   aMapOf,
@@ -7,6 +8,7 @@ import {
   planNetworks,
 } from "../../../testing/endpoint-world.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { listSeeds } from "../../../testing/seeds.ts";
 import { silentLogger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import { DataPathWatch } from "./data-path-watch.ts";
@@ -14,7 +16,13 @@ import { DataPathWatch } from "./data-path-watch.ts";
 const states = ["healthy", "stopped swarmd", "blocked", "dead"] as const;
 type PeerState = (typeof states)[number];
 
-function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, own } = {}) {
+function start(
+  peers: PeerState[],
+  { hasRemoteManager = false, isIdle = false, own, seed = 1 } = {},
+) {
+  const prng = createPrng(seed);
+  /** `losses` has the share of lost round trips for each peer, and `small` the peers that get no large packets. */
+  const host = { losses: [], small: [], conntrack: 0 };
   const clock = new ManualClock();
   const { signal } = new AbortController();
   const endpoints = [...peers.keys(), 9].map((n) =>
@@ -37,9 +45,11 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, o
       canProbe: () => true,
       sendEcho: ({ address, id }) => {
         counts.probes += 1;
+        if (prng() < (host.losses[address.at(-1)] ?? 0)) return;
         if (states.indexOf(stateAt(address)) <= 1) queueMicrotask(() => watch.hear(id));
       },
-      dropsLargePackets: async () => false,
+      readConntrack: () => ({ count: host.conntrack, limit: 1000 }),
+      dropsLargePackets: async ({ nodeId }) => host.small.includes(nodeId),
       askHosts: async (addresses) => {
         const isAnswered = addresses.some((it) => stateAt(it) !== "dead");
         if (!isAnswered) await pause(clock, 2000, signal);
@@ -62,7 +72,7 @@ function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false, o
     }
     return watch.faults;
   };
-  return { after, backends, counts, map, watch };
+  return { after, backends, counts, host, map, watch };
 }
 
 const fault = [{ kind: "data-path", detail: "4789/udp" }];
@@ -192,4 +202,52 @@ test("a blocked path is reported, and a stopped swarmd is not", async () => {
   const { after, watch } = start(["blocked", "stopped swarmd"], { isIdle: true });
   await after(45);
   expect([...watch.pathFaults]).toEqual([["n0", { kind: "silent", networkId: "x1" }]]);
+});
+
+test.each(listSeeds("1+20"))("a loss of 20% is a fault within 26 s (seed %i)", async (seed) => {
+  const { after, host } = start(["healthy", "healthy"], { seed });
+  await after(5);
+  host.losses = [0.2, 0.2];
+  expect(await after(26)).toEqual([{ kind: "packet-loss", detail: "" }]);
+  host.losses = [];
+  expect(await after(16)).toEqual([]);
+});
+
+test.each(listSeeds("1+2"))(
+  "2% in each direction is no fault in an hour (seed %i)",
+  async (seed) => {
+    const { after, counts, host, watch } = start(["healthy", "healthy"], { seed });
+    host.losses = [0.04, 0.04];
+    await after(3600);
+    expect([counts.changes, watch.pathFaults.size]).toEqual([0, 0]);
+  },
+);
+
+test("a peer that loses packets, or drops large ones, is reported, and this node is not", async () => {
+  const { after, host, watch } = start(["healthy", "healthy", "healthy"]);
+  Object.assign(host, { losses: [0.3], small: ["n1"] });
+  expect(await after(65)).toEqual([]);
+  expect([...watch.pathFaults].map(([id, { kind }]) => `${id} ${kind}`).sort()).toEqual([
+    "n0 lossy",
+    "n1 large",
+  ]);
+});
+
+test("a node whose large packets reach no peer has an MTU black hole", async () => {
+  const { after, host } = start(["healthy", "healthy", "dead"]);
+  await after(10);
+  host.small = ["n0", "n1"];
+  expect(await after(25)).toEqual([{ kind: "mtu-black-hole", detail: "" }]);
+  host.small = [];
+  expect(await after(25)).toEqual([]);
+});
+
+test("a nearly full conntrack table is a fault until it has clearly drained", async () => {
+  const { after, host } = start(["healthy"]);
+  const counts: number[] = [];
+  for (const conntrack of [890, 910, 800, 740]) {
+    host.conntrack = conntrack;
+    counts.push((await after(2)).length);
+  }
+  expect(counts).toEqual([0, 1, 1, 0]);
 });

@@ -1,10 +1,11 @@
 // Probes the paths to other nodes. The results decide which tasks this node routes to, which paths it reports as broken,
-// and whether it reports itself as cut off.
+// and whether it reports itself as cut off or degraded.
 import type { HostFault } from "@swarmkit/spec/fitness";
 import type { PathFault } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
+import { LossMeter, meteredPathsMax } from "../../../core/network/loss-meter.ts";
 import {
   chooseDataPath,
   choosePaths,
@@ -12,13 +13,16 @@ import {
   type Path,
   PathTracker,
 } from "../../../core/network/paths.ts";
-import { Reachability } from "../../../core/network/reachability.ts";
+import { Reachability, roundMs } from "../../../core/network/reachability.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { PeerProbes } from "./peer-probes.ts";
 
 const reportIntervalMs: Millis = 20_000;
+const recheckMs: Millis = 2000;
+/** Shares of the conntrack table. The fault stays until the use is below the lower one. */
+const conntrackLimits = { high: 0.9, low: 0.75 } as const;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
 const unwitnessedRoundsMin = 40;
 /** A host may have answered only because the link has just come back, so the paths must stay silent afterward. */
@@ -51,8 +55,10 @@ export class DataPathWatch {
   readonly #options: DataPathWatchOptions;
   readonly #reachability = new Reachability();
   readonly #tracker = new PathTracker();
+  readonly #loss = new LossMeter();
   #dataPath: DataPath | undefined;
-  #sample: readonly Path[] = [];
+  /** The paths whose faults this node reports. */
+  #reported: readonly Path[] = [];
   #nodeCount = 0;
   #avoidedIds: readonly string[] = [];
   #isolation: Isolation | undefined;
@@ -60,8 +66,8 @@ export class DataPathWatch {
   #dropoutAt: Millis = -Infinity;
   #flapsUntil: Millis = -Infinity;
   faults: readonly HostFault[] = [];
-  /** Whether none of at least two other nodes has answered for a second. */
-  isIsolated = false;
+  /** The number of nodes that this one probes, if none has answered for a second. Otherwise 0. */
+  silentNodes = 0;
 
   constructor(options: DataPathWatchOptions) {
     this.#options = options;
@@ -79,24 +85,42 @@ export class DataPathWatch {
 
   /** Takes a returned probe. Returns false if the path is unknown. */
   hear(pathId: string): boolean {
+    this.#loss.hear(pathId);
     return this.#reachability.hear(pathId, this.#options.clock.now());
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { changed, clock, probes } = this.#options;
+    const { changed, clock } = this.#options;
     void this.#reportPaths(signal);
     while (!signal.aborted) {
       this.#dataPath ??= this.#choosePaths();
-      for (const path of this.#reachability.nextRound(clock.now(), probes.canProbe))
-        probes.sendEcho(path);
-      this.#cutPort = this.#isCut(this.#dataPath) ? this.#dataPath.port : undefined;
       const { paths } = this.#dataPath;
-      this.isIsolated = paths.length >= 2 && paths.every((it) => this.#reachability.isInDoubt(it));
+      this.#probe(paths);
+      this.#cutPort = this.#isCut(this.#dataPath) ? this.#dataPath.port : undefined;
+      this.silentNodes = paths.every((it) => this.#reachability.isInDoubt(it)) ? paths.length : 0;
       this.#reroute();
       const before = this.faults;
-      this.faults = this.#findFaults();
+      this.faults = this.#findFaults(paths);
       if (!isEqual(before, this.faults)) changed();
-      await pause(clock, this.#reachability.roundMsFor(this.#nodeCount), signal);
+      const restMs = this.#reachability.roundMsFor(this.#nodeCount);
+      await pause(
+        clock,
+        this.#loss.isMeasuring && !paths.some((it) => it.hasTasks) ? roundMs : restMs,
+        signal,
+      );
+    }
+  }
+
+  #probe(paths: readonly Path[]): void {
+    const { clock, probes } = this.#options;
+    const due = this.#reachability.nextRound(clock.now(), probes.canProbe);
+    const metered = paths
+      .filter((it) => probes.canProbe(it) && this.#reachability.isAnswering(it))
+      .slice(0, meteredPathsMax);
+    const count = this.#loss.nextRound(metered.map(({ id }) => id));
+    for (const path of [...due, ...metered.flatMap((it) => Array<Path>(count).fill(it))]) {
+      this.#loss.noteSent(path.id);
+      probes.sendEcho(path);
     }
   }
 
@@ -105,8 +129,11 @@ export class DataPathWatch {
     const paths = choosePaths(map, nodeId);
     this.#reachability.setPaths(paths);
     this.#nodeCount = new Set([...map.endpoints.values()].map((it) => it.nodeId)).size;
-    this.#sample = paths.filter(({ isSampled }) => isSampled);
-    return chooseDataPath(map, this.#sample);
+    this.#reported = paths.filter(({ isLost, isSampled }) => isSampled || isLost);
+    return chooseDataPath(
+      map,
+      paths.filter(({ isSampled }) => isSampled),
+    );
   }
 
   #reroute(): void {
@@ -125,26 +152,46 @@ export class DataPathWatch {
   }
 
   async #reportPaths(signal: AbortSignal): Promise<void> {
-    const { changed, clock, probes } = this.#options;
+    const { changed, clock } = this.#options;
     while (!signal.aborted) {
-      const checks = this.#sample.map(async (path): Promise<[string, PathFault][]> => {
-        const { networkId, nodeId } = path;
-        if (this.#reachability.isSilent(path)) return [[nodeId, { kind: "silent", networkId }]];
-        return (await probes.dropsLargePackets(path))
-          ? [[nodeId, { kind: "large", networkId }]]
-          : [];
+      const checks = this.#reported.map(async (path): Promise<[string, PathFault][]> => {
+        const kind = await this.#findPathFault(path);
+        return kind ? [[path.nodeId, { kind, networkId: path.networkId }]] : [];
       });
       // If a node has several faults, the first is reported.
       const found = new Map((await Promise.all(checks)).flat().reverse());
       if (!signal.aborted && this.#tracker.note(found)) changed();
-      await pause(clock, reportIntervalMs, signal);
+      await pause(clock, this.#tracker.isInDoubt ? recheckMs : reportIntervalMs, signal);
     }
   }
 
-  #findFaults(): readonly HostFault[] {
-    if (this.#cutPort !== undefined) return [{ kind: "data-path", detail: `${this.#cutPort}/udp` }];
-    const flaps = this.#options.clock.now() < this.#flapsUntil;
-    return flaps ? [{ kind: "unstable", detail: "network link" }] : [];
+  /** The silence of a node that is known to be down needs no report. */
+  async #findPathFault(path: Path): Promise<PathFault["kind"] | undefined> {
+    if (this.#reachability.isSilent(path)) return path.isLost ? undefined : "silent";
+    if (this.#loss.isLossy(path.id)) return "lossy";
+    return (await this.#options.probes.dropsLargePackets(path)) ? "large" : undefined;
+  }
+
+  #findFaults(paths: readonly Path[]): readonly HostFault[] {
+    const { clock, probes } = this.#options;
+    const { count, limit } = probes.readConntrack();
+    const wasFull = this.faults.some(({ kind }) => kind === "conntrack-full");
+    const { faults } = this.#tracker;
+    const live = paths.filter((it) => !this.#reachability.isSilent(it));
+    const isCut = this.#cutPort !== undefined;
+    const found: readonly (HostFault | false)[] = [
+      count > limit * conntrackLimits[wasFull ? "low" : "high"] &&
+        limit > 0 && { kind: "conntrack-full", detail: String(limit) },
+      isCut && { kind: "data-path", detail: `${this.#cutPort}/udp` },
+      this.#loss.isOwnLoss && { kind: "packet-loss", detail: "" },
+      live.length >= 2 &&
+        live.every((it) => faults.get(it.nodeId)?.kind === "large") && {
+          kind: "mtu-black-hole",
+          detail: "",
+        },
+      !isCut && clock.now() < this.#flapsUntil && { kind: "unstable", detail: "network link" },
+    ];
+    return found.filter((it) => it !== false);
   }
 
   #noteDropout(): void {

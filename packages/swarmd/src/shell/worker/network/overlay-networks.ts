@@ -195,8 +195,8 @@ export class OverlayNetworks implements HostNetworks {
     return this.#ports.taken;
   }
 
-  get isIsolated(): boolean {
-    return this.#dataPath.isIsolated;
+  get silentNodes(): number {
+    return this.#dataPath.silentNodes;
   }
 
   /** Counters for monitoring. */

@@ -1,4 +1,5 @@
 // The packets with which a node tests its paths to other nodes.
+import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Path } from "../../../core/network/paths.ts";
@@ -20,6 +21,8 @@ export interface PeerProbes {
   dropsLargePackets(path: Path): Promise<boolean>;
   /** Bypasses the overlay network, and tells whether any host answers. */
   askHosts(hostAddresses: readonly string[]): Promise<boolean>;
+  /** Returns the entries and the limit of the host's conntrack table. NaN if the kernel has none. */
+  readConntrack(): { readonly count: number; readonly limit: number };
 }
 
 export function createPeerProbes(
@@ -36,6 +39,7 @@ export function createPeerProbes(
       if (socket === undefined || !(await names.paths.ask(socket, address))) return false;
       return !(await names.paths.ask(socket, address, kernel.find(networkId)?.plan?.mtu));
     },
+    readConntrack: () => ({ count: readConntrack("count"), limit: readConntrack("max") }),
     async askHosts(hostAddresses) {
       const { promise, resolve } = Promise.withResolvers<boolean>();
       const sockets = hostAddresses.map((host) =>
@@ -52,4 +56,12 @@ export function createPeerProbes(
       return await promise;
     },
   };
+}
+
+function readConntrack(name: string): number {
+  try {
+    return Number(readFileSync(`/proc/sys/net/netfilter/nf_conntrack_${name}`, "utf8"));
+  } catch {
+    return Number.NaN;
+  }
 }

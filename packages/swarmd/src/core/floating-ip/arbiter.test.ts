@@ -1,0 +1,188 @@
+import { expect, test } from "vitest";
+import { listSeeds } from "../../testing/seeds.ts";
+import { soundNetwork, VrrpWorld } from "../../testing/vrrp-world.ts";
+import { createPrng } from "../lib/prng.ts";
+
+const hosts = [0, 1, 2];
+const links = hosts.flatMap((from) => hosts.filter((to) => to !== from).map((to) => [from, to]));
+const range = (count: number) => [...Array(count).keys()];
+const has = (bits: number, index: number) => (bits & (1 << index)) !== 0;
+
+function start(holder: number, count = 3): VrrpWorld {
+  const world = new VrrpWorld(count, holder);
+  world.advance(4000);
+  expect(world.holders).toEqual([holder]);
+  return world;
+}
+
+/** A client that sends to the last host whose announcement it has heard, and never asks again. */
+function follow(world: VrrpWorld, hears = (_host: number) => true) {
+  const client = { host: world.holders[0], changes: [] as number[], changedAt: 0 };
+  const { onAnnouncement } = world;
+  world.onAnnouncement = (host) => {
+    onAnnouncement(host);
+    if (!hears(host) || host === client.host) return;
+    Object.assign(client, { host, changedAt: world.now }).changes.push(host);
+  };
+  return client;
+}
+
+/** Bit `index` of `graph` stands for `links[index]`. A firewall lets ARP pass, and a broken link does not. */
+function toNetwork(graph: number, served: number, passesArp: boolean) {
+  const open = hosts.map((from) =>
+    hosts.map((to) =>
+      has(
+        graph,
+        links.findIndex((it) => it[0] === from && it[1] === to),
+      ),
+    ),
+  );
+  return {
+    passes: (from, to, traffic) => (passesArp && traffic === "arp") || open[from][to],
+    answers: (host) => has(served, host),
+    isLinked: (host) => hosts.some((it) => it !== host && open[host][it] && open[it][host]),
+  };
+}
+
+// The client is the router. A host that does not serve it hears no answer, whichever direction is cut, so one run covers
+// all of the client's links that have the same hosts serving it: 64 × 8 runs for the 4,096 graphs.
+test.each(hosts.flatMap((holder) => [true, false].map((passesArp) => ({ holder, passesArp }))))(
+  "in every graph, the address settles on a host that serves the client and reaches another: %j",
+  ({ holder, passesArp }) => {
+    const failures: string[] = [];
+    for (const [graph, served] of range(64).flatMap((it) => range(8).map((own) => [it, own]))) {
+      const world = start(holder);
+      const network = toNetwork(graph, served, passesArp);
+      const good = hosts.filter((it) => has(served, it) && network.isLinked(it));
+      const clients = range(8)
+        .filter((heard) => (heard & served) === served)
+        .map((heard) => follow(world, (host) => passesArp || has(heard, host)));
+      const fail = (what: string) => failures.push(`graph ${graph}, served ${served}: ${what}`);
+      world.network = network;
+      const settledAt = world.now + 10_000;
+      world.advance(16_000);
+      const { holders } = world;
+      world.advance(3000);
+      if (holders.length === 0) fail("no holder");
+      if (holders.join() !== world.holders.join()) fail("the holders keep changing");
+      if (good.length === 0) continue;
+      const linked = holders.filter(network.isLinked);
+      if (linked.length !== 1 || !good.includes(linked[0])) fail(`held by ${holders}`);
+      if (good.includes(holder) && linked[0] !== holder) fail("moved without need");
+      for (const { changedAt, changes, host } of clients) {
+        if (host !== linked[0] || changedAt > settledAt) fail(`a client followed ${changes}`);
+      }
+      world.network = soundNetwork;
+      world.advance(6000);
+      if (world.holders.join() !== linked.join()) fail(`taken back by ${world.holders}`);
+    }
+    expect(failures).toEqual([]);
+  },
+);
+
+test.each(links)(
+  "a cut between %i, the holder, and %i never moves the address",
+  (holder, other) => {
+    const world = start(holder);
+    const client = follow(world);
+    const passes = (from, to) => ![from, to].every((it) => it === holder || it === other);
+    world.network = { passes, answers: () => false };
+    world.advance(60_000);
+    expect([world.holders, client.changes]).toEqual([[holder], []]);
+    const third = 3 - holder - other;
+    world.network = {
+      passes: (from, to) => from !== holder && to !== holder,
+      answers: () => false,
+    };
+    world.advance(3000);
+    expect([other, third]).toContain(world.holders.filter((it) => it !== holder)[0]);
+  },
+);
+
+test.each(hosts.flatMap((holder) => [true, false].map((passesArp) => ({ holder, passesArp }))))(
+  "a deaf holder loses its clients once and for all, without a router: %j",
+  ({ holder, passesArp }) => {
+    const world = new VrrpWorld(3, holder);
+    world.network = { ...soundNetwork, answers: () => false };
+    world.advance(4000);
+    const client = follow(world);
+    const passes = (_from, to, traffic) => to !== holder || (passesArp && traffic === "arp");
+    world.network = { passes, answers: () => false };
+    world.advance(30_000);
+    world.network = { ...soundNetwork, answers: () => false };
+    world.advance(30_000);
+    expect(client.changes).toEqual([world.holders[0]]);
+    expect([world.holders.length, client.changedAt < 9000]).toEqual([1, true]);
+  },
+);
+
+test.each(
+  [0, 1].flatMap((sick) =>
+    ["deaf", "mute"].flatMap((fault) => [true, false].map((passesArp) => [sick, fault, passesArp])),
+  ),
+)("of two hosts, the sound one gets the clients: %i is %s, ARP passes: %s", (sick, fault, arp) => {
+  const world = start(0, 2);
+  const client = follow(world, (host) => arp || fault === "deaf" || host !== sick);
+  world.network = {
+    passes: (from, to, traffic) =>
+      (arp && traffic === "arp") || (fault === "deaf" ? to : from) !== sick,
+    answers: (host) => host !== sick,
+  };
+  world.advance(30_000);
+  expect(client.host).toBe(1 - sick);
+  expect(client.changedAt).toBeLessThan(14_000);
+  expect(world.holders).toContain(1 - sick);
+});
+
+test("heartbeats replace VRRP where a firewall drops it", () => {
+  const world = start(0);
+  world.network = { ...soundNetwork, passes: (_from, _to, traffic) => traffic !== "vrrp" };
+  world.advance(10_000);
+  const client = follow(world);
+  world.advance(30_000);
+  expect([world.holders, client.changes]).toEqual([[client.host], []]);
+  const [drained] = world.holders;
+  world.hosts[drained].grade = 1;
+  world.advance(10_000);
+  expect(world.holders).toHaveLength(1);
+  expect(world.holders).not.toContain(drained);
+});
+
+test("the leader settles a cut where a firewall drops the heartbeats", () => {
+  const world = start(0);
+  const passes = (from, to, traffic) =>
+    traffic === "arp" || (traffic !== "heartbeat" && from + to !== 1);
+  world.network = { ...soundNetwork, passes };
+  world.advance(3000);
+  expect(world.holders).toEqual([0, 1]);
+  world.hosts[0].isOverruled = true;
+  world.advance(1000);
+  world.hosts[0].isOverruled = false;
+  world.advance(30_000);
+  expect(world.holders).toEqual([1]);
+  expect(world.hosts[0].verdict.problem).toContain("UDP port 791");
+});
+
+test.each([2, 3])("an outage of the router moves nothing among %i hosts", (count) => {
+  const world = start(0, count);
+  const client = follow(world);
+  for (let spanMs = 100; spanMs < 12_000; spanMs += 700) {
+    for (const isUp of [false, true]) {
+      world.network = { ...soundNetwork, answers: () => isUp };
+      world.advance(spanMs);
+    }
+  }
+  expect(client.changes).toEqual([]);
+});
+
+test.each(listSeeds("1+2"))(
+  "an hour with 2% loss and a router that limits its answers moves nothing (seed %i)",
+  (seed) => {
+    const prng = createPrng(seed);
+    const world = start(seed % 3);
+    const client = follow(world);
+    world.network = { passes: () => prng() >= 0.02, answers: () => prng() >= 0.4 };
+    world.advance(3_600_000);
+    expect(client.changes).toEqual([]);
+  },
+);

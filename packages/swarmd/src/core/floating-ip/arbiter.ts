@@ -1,0 +1,156 @@
+// VRRP proves only that the holder can send. The arbiter adds what others can confirm, and from that sets this node's
+// priority, or keeps it out of the election (docs/inside/gateway.md).
+import type { FloatingIpHeartbeat } from "@swarmkit/proto/types";
+import { parseIpv4 } from "@swarmkit/spec";
+import type { Millis } from "../lib/time.ts";
+import { peersMax, type Serving, toPriority, withDefects } from "./election.ts";
+import { type Claim, heartbeatPort, type Peer, PeerClaims } from "./peer-claims.ts";
+import type { RouterState } from "./router-watch.ts";
+
+/** Less than a missing proxy or routing mesh, because peers that have just booted do not answer either. */
+const cutOffWeight = 4;
+/** A repaired holder must hear of its successor before it announces the address, or its priority recovers. */
+const repairMs: Millis = 3000;
+/** VRRP settles a conflict sooner, if its packets pass. */
+const conflictMs: Millis = 1500;
+/** A new holder's announcements are repeated for this long, whatever it hears. */
+const announceMs: Millis = 2000;
+/** Lets one holder notice that another has yielded. */
+const turnMs: Millis = 800;
+
+export interface ArbiterFacts {
+  readonly source: string;
+  /** Includes `source`. */
+  readonly peers: readonly string[];
+  readonly isHolder: boolean;
+  readonly serving: Serving;
+  /** The number of nodes that this one probes, if none of them answers. Otherwise 0. */
+  readonly silentNodes: number;
+  readonly router: RouterState;
+  /** Whether the leader has found this node and another one to hold the address. */
+  readonly isOverruled: boolean;
+}
+
+export interface Verdict extends Serving {
+  readonly priority: number;
+  /** The node neither takes nor keeps the address. */
+  readonly abstains: boolean;
+  /** The holder answers ARP requests, but sends no announcements, so it attracts no traffic if it is deaf. */
+  readonly isQuiet: boolean;
+  /** The result of an ARP request for the address is wanted. */
+  readonly asksArp: boolean;
+  /** The other candidate that claims to hold the address, if any. */
+  readonly holder: string;
+  readonly problem: string;
+  readonly heartbeat: FloatingIpHeartbeat;
+}
+
+export class Arbiter {
+  readonly claims: PeerClaims = new PeerClaims();
+  #heldSince: Millis = Infinity;
+  #defects: { readonly names: readonly string[]; readonly at: Millis } = { names: [], at: 0 };
+  /** A holder that outranks this node, and that VRRP has not made it yield to. */
+  #conflict: { readonly source: string; readonly since: Millis } | undefined;
+  #aloneAt: Millis = -Infinity;
+  #isOverruled = false;
+  #owner: { readonly mac: string; readonly since: Millis; readonly at: Millis } | undefined;
+  #yieldsToOwner = false;
+
+  /** Takes the MAC address of another device that has answered an ARP request for the address. */
+  noteOwner(mac: string | undefined, now: Millis): void {
+    this.#owner =
+      mac === undefined ? undefined : { mac, since: this.#owner?.since ?? now, at: now };
+    this.#isOverruled &&= mac !== undefined;
+  }
+
+  decide(facts: ArbiterFacts, now: Millis): Verdict {
+    const { isHolder, router, silentNodes, source } = facts;
+    const peers = this.claims.list(now);
+    const holder = peers.find((it) => it.isHolder)?.source ?? "";
+    this.#heldSince = isHolder ? Math.min(this.#heldSince, now) : Infinity;
+    const isAlone = !peers.some((it) => it.isLinked) && (silentNodes > 0 || router === "lost");
+    const defects = this.#listDefects(facts, peers, isAlone, now);
+    const serving = withDefects(facts.serving, defects, cutOffWeight);
+    const priority = toPriority(serving.grade, isHolder ? "holder" : facts.peers.indexOf(source));
+    const own = { source, priority, isHolder, reachesRouter: router === "reached" };
+    this.#isOverruled = holder === "" && (this.#isOverruled || (isHolder && facts.isOverruled));
+    const asksArp = holder === "" && (isAlone || this.#isOverruled);
+    if (!asksArp) this.#owner = undefined;
+    const yieldsToPeer = this.#yieldsToPeer(own, peers, router, now);
+    this.#yieldsToOwner = this.#mustYieldToOwner(facts);
+    if (isAlone) this.#aloneAt = now;
+    const isInDoubt = now - this.#aloneAt < repairMs;
+    return {
+      ...serving,
+      priority,
+      abstains: yieldsToPeer || this.#yieldsToOwner,
+      isQuiet: isInDoubt && now - this.#heldSince >= announceMs,
+      asksArp,
+      holder,
+      problem: this.#describeYield(isAlone),
+      heartbeat: this.claims.toHeartbeat(own, now),
+    };
+  }
+
+  #listDefects(
+    { router, silentNodes }: ArbiterFacts,
+    peers: readonly Peer[],
+    isAlone: boolean,
+    now: Millis,
+  ): readonly string[] {
+    const names = [
+      // Either end of a single path can be at fault.
+      isAlone && silentNodes >= 2 ? "no other node answers it" : [],
+      // The router itself may have failed.
+      router === "lost" && (isAlone || peers.some((it) => it.reachesRouter))
+        ? "its router does not answer it"
+        : [],
+    ].flat();
+    const isUncontested = peers.some((it) => it.isLinked) && !peers.some((it) => it.isHolder);
+    const { at, names: before } = this.#defects;
+    if (names.length >= before.length || isUncontested || now - at >= repairMs)
+      this.#defects = { names, at: now };
+    return this.#defects.names;
+  }
+
+  /** VRRP decides between candidates that hear each other. This rule gives the same result for those that do not. */
+  #yieldsToPeer(own: Claim, peers: readonly Peer[], router: RouterState, now: Millis): boolean {
+    // A peer that cannot hear this node may be waiting for it to stop answering ARP requests.
+    const rivals = peers.filter(
+      (it) => (it.isHolder || (router === "lost" && it.reachesRouter)) && outranks(it, own),
+    );
+    const holders = rivals.filter((it) => it.isHolder);
+    const isSettled = this.#conflict !== undefined && now - this.#conflict.since >= conflictMs;
+    if (!holders.some((it) => it.source === this.#conflict?.source) || !(own.isHolder || isSettled))
+      this.#conflict =
+        own.isHolder && holders[0] ? { source: holders[0].source, since: now } : undefined;
+    // A second holder will resign, which makes the standbys take over at once.
+    const isDisputed =
+      !own.isHolder && holders.length > 0 && peers.filter((it) => it.isHolder).length > 1;
+    return (
+      isDisputed || rivals.some((it) => !it.isLinked) || (isSettled && this.#conflict !== undefined)
+    );
+  }
+
+  /** Two holders find each other at the same time, so they take turns, and the one that reaches the router comes last. */
+  #mustYieldToOwner({ isHolder, peers, router, source }: ArbiterFacts): boolean {
+    if (this.#owner === undefined) return false;
+    if (!isHolder || this.#isOverruled || this.#yieldsToOwner) return true;
+    const turn = peers.indexOf(source) + (router === "reached" ? peersMax : 0);
+    return this.#owner.at - this.#owner.since >= turn * turnMs;
+  }
+
+  #describeYield(isAlone: boolean): string {
+    if (!this.#yieldsToOwner) return "";
+    const why = isAlone
+      ? "no other node answers it"
+      : `neither VRRP (IP protocol 112) nor UDP port ${heartbeatPort} connects it to the holder`;
+    return `${why}, so it leaves the address to ${this.#owner?.mac}`;
+  }
+}
+
+/** VRRP's order. */
+function outranks(left: Claim, right: Claim): boolean {
+  const order = (parseIpv4(left.source) ?? 0) - (parseIpv4(right.source) ?? 0);
+  return (left.priority - right.priority || order) > 0;
+}
