@@ -90,11 +90,20 @@ export function onEngine(job: Job, { path }: UnpackedEngine): Job {
 }
 
 function listQuickJobs(): readonly Job[] {
-  const projects = ["unit", "io", "tidy", "sim"].map((name) => ({
-    name,
+  const run = (name: string, workers: number): readonly string[] => [
+    "vitest",
+    "run",
+    `--maxWorkers=${workers}`,
+    `--project=${name}`,
+  ];
+  const projects = [
+    { name: "unit", command: run("unit", 1) },
     // The I/O tests spend much of their time waiting, and would otherwise finish last.
-    command: ["vitest", "run", `--maxWorkers=${name === "io" ? 2 : 1}`, `--project=${name}`],
-  }));
+    { name: "io", command: run("io", 2) },
+    { name: "tidy", command: run("tidy", 1) },
+    // The simulations outlast all other jobs. They have no real timeouts, so they take whatever those leave idle.
+    { name: "sim", command: ["nice", "-n", "19", ...run("sim", 2)] },
+  ];
   return [...staticChecks, ...projects].map((job) => ({ ...job, stage: "quick" }));
 }
 
