@@ -309,7 +309,7 @@ async function testKeptVolumes(): Promise<void> {
   });
   const reported = new Set<string>();
   await reporter.connected({
-    announceShutdown: async () => undefined,
+    announceShutdown: async () => ({ withdrawnTaskIds: [] }),
     reportCopies: async ({ imageVolumes }) => {
       for (const target of imageVolumes.flatMap(({ targets }) => targets)) reported.add(target);
       return getCodec("ReportCopiesResponse").create({});

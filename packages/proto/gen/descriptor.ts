@@ -385,8 +385,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 labels string map
 4 indices IndexEntry repeated`,
-  AnnounceShutdownRequest: `swarmkit.extension.v1.AnnounceShutdownRequest`,
-  AnnounceShutdownResponse: `swarmkit.extension.v1.AnnounceShutdownResponse`,
+  AnnounceShutdownRequest: `swarmkit.extension.v1.AnnounceShutdownRequest
+1 reason string`,
+  AnnounceShutdownResponse: `swarmkit.extension.v1.AnnounceShutdownResponse
+1 withdrawn_task_ids string repeated`,
   Any: `google.protobuf.Any
 1 type_url string
 2 value bytes`,

@@ -288,7 +288,7 @@ export interface Services {
     readonly ReportDrained: Method<"ReportDrainedRequest", "ReportDrainedResponse", false, false>;
     /**
      * Returns once no node routes new connections to the task. Returns NOT_FOUND if the task belongs to another
-     * node or is not being stopped.
+     * node, or is neither being stopped nor on a node that is shutting down.
      */
     readonly AwaitDrained: Method<"AwaitDrainedRequest", "AwaitDrainedResponse", false, false>;
   };
@@ -687,7 +687,7 @@ export interface Services {
      */
     readonly ReportCopies: Method<"ReportCopiesRequest", "ReportCopiesResponse", false, false>;
     /**
-     * Tells the managers that the calling node is shutting down cleanly, so that its tasks with local data wait for it.
+     * Tells the managers that the calling node is stopping cleanly, so that its tasks with local data wait for it.
      * The announcement lasts until the node registers again.
      */
     readonly AnnounceShutdown: Method<"AnnounceShutdownRequest", "AnnounceShutdownResponse", false, false>;

@@ -527,10 +527,19 @@ export interface Annotations extends Message {
 }
 
 /** The caller's certificate identifies the node. */
-export interface AnnounceShutdownRequest extends Message {}
+export interface AnnounceShutdownRequest extends Message {
+  /**
+   * `restart` extends the node's heartbeat deadline, and `shutdown` withdraws its tasks from routing. Other values do
+   * neither.
+   */
+  readonly reason: string;
+}
 
 /** The announcement has been stored. */
-export interface AnnounceShutdownResponse extends Message {}
+export interface AnnounceShutdownResponse extends Message {
+  /** The tasks that are now draining, for which the caller can use AwaitDrained. Omits a service's last backends. */
+  readonly withdrawnTaskIds: readonly string[];
+}
 
 /** A message of any type: its encoded bytes and a URL that ends in its full type name. */
 export interface Any extends Message {

@@ -20,6 +20,10 @@ export function hasProjectLabel(labels: Labels): boolean {
 export const reportedLabels = {
   /** Added by the leader when the node announces a clean shutdown. */
   shutDown: "swarmkit.ts.shut-down",
+  /** Why swarmd is stopping: `restart` or `shutdown`. */
+  stopping: "swarmkit.ts.stopping",
+  /** The IDs of the tasks that swarmd has found ended at its start, separated by commas, until they are shut down. */
+  endedTasks: "swarmkit.ts.ended-tasks",
   version: "swarmkit.ts.version",
   features: "swarmkit.ts.features",
   feature: "swarmkit.ts.feature.",

@@ -10,10 +10,7 @@ import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { featureLabel } from "../../../packages/spec/src/policies/node-features.ts";
 import { type CopyMarker, toMarker } from "../../../packages/spec/src/records/index.ts";
 import { readKeepLabel } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
-import {
-  announceShutdown,
-  reportCopies,
-} from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
+import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
 import {
   readVolumeQuery,
   readVolumeRequest,
@@ -157,7 +154,6 @@ export class SimulatedNode implements MemoryHost {
     };
     this.#index = {
       reportCopies: (request) => write((tx) => reportCopies(request, tx, agent.nodeId)),
-      announceShutdown: () => write((tx) => announceShutdown(tx, agent.nodeId)),
     };
     agent.beforeSession = () => this.connect();
     agent.enter = (task, state) => {

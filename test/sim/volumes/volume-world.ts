@@ -8,8 +8,8 @@ import { localDataRequests } from "../../../packages/spec/src/local-data/operati
 import { copyRecords } from "../../../packages/spec/src/records/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { announceShutdown } from "../../../packages/swarmd/src/core/dispatcher/announce-shutdown.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { announceShutdown } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import type {
   EngineCall,

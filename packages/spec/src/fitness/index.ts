@@ -19,3 +19,11 @@ export {
   outageMessages,
   takesTasks,
 } from "./judge-fitness.ts";
+export {
+  endedTaskIdsOf,
+  parseStopReason,
+  type StopReason,
+  slowRestartMessage,
+  stopReasonOf,
+  withStopReport,
+} from "./stops.ts";

@@ -1,6 +1,7 @@
 // The one judgment of a node's health. Scheduling, routing, replica counts, node groups and problems all read it.
 import type { Node } from "@swarmkit/proto/types";
 import { type HostFault, hostFaultsOf, isEngineUnobserved, isNetworkFault } from "./host-faults.ts";
+import { slowRestartMessage, stopReasonOf } from "./stops.ts";
 
 /** The status messages with which the leader records an outage. Other implementations only display them. */
 export const outageMessages = {
@@ -52,12 +53,15 @@ export function judgeFitness(node: Node | undefined): Fitness {
   const contact = contactOf(node);
   const disabling = faults.find(isDisabling);
   const isClosed = disabling !== undefined || contact !== "connected";
+  const stop = stopReasonOf(node);
+  // Without swarmd, tasks cannot resolve names. A restart of the usual length only delays their lookups.
+  const isAway = stop === "shutdown" || node.status.message === slowRestartMessage;
   const fitness: Fitness = {
     contact,
     fault: disabling ?? faults[0],
     isDisabled: disabling !== undefined,
-    placement: isClosed ? "closed" : faults.length > 0 ? "last-resort" : "open",
-    routing: faults.some(isNetworkFault) ? "last-resort" : "open",
+    placement: isClosed ? "closed" : faults.length > 0 || stop ? "last-resort" : "open",
+    routing: isAway || faults.some(isNetworkFault) ? "last-resort" : "open",
     isCounted: !isEngineUnobserved(engine),
   };
   verdicts.set(node, fitness);

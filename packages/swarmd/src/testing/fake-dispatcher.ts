@@ -1,6 +1,7 @@
 // An in-memory dispatcher for testing agents. Tests control its assignments and failures, and wait for the agent's
 // reports.
 import type {
+  AnnounceShutdownResponse,
   AssignmentChange,
   AssignmentsMessage,
   Node,
@@ -197,7 +198,9 @@ class FakeConnection implements DispatcherConnection {
     };
   }
 
-  async announceShutdown(): Promise<void> {}
+  async announceShutdown(): Promise<AnnounceShutdownResponse> {
+    return { withdrawnTaskIds: [] };
+  }
 
   async judgeLeftovers(): ReturnType<DispatcherConnection["judgeLeftovers"]> {
     return { endedTaskIds: [], unknownNodeIds: [] };

@@ -5,7 +5,12 @@
 // agents. `store` is the latest state, and is used for writes.
 
 import type { Cluster, Node, Peer } from "@swarmkit/proto/types";
-import { judgeFitness, outageMessages } from "@swarmkit/spec/fitness";
+import {
+  judgeFitness,
+  outageMessages,
+  slowRestartMessage,
+  stopReasonOf,
+} from "@swarmkit/spec/fitness";
 import { encryptsNetworks } from "@swarmkit/spec/overlay";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { affectsPlan } from "../floating-ip/plan.ts";
@@ -32,7 +37,13 @@ import {
   type TaskStatusInput,
   type VolumeStatusInput,
 } from "./effects.ts";
-import { orphanAfterMs, unknownNodesMax, unknownNodesMs } from "./limits.ts";
+import {
+  gracePeriods,
+  gracePeriodsUnknown,
+  orphanAfterMs,
+  unknownNodesMax,
+  unknownNodesMs,
+} from "./limits.ts";
 import { reinstateLostTasks } from "./lost-tasks.ts";
 import {
   heartbeatFailure,
@@ -113,7 +124,12 @@ export class Dispatcher {
         awaited.push(node.id);
       }
     }
-    this.#sessions.awaitNodes(awaited, this.#clusterInfo.heartbeatPeriodMs, now);
+    const { heartbeatPeriodMs } = this.#clusterInfo;
+    this.#sessions.awaitNodes(awaited, heartbeatPeriodMs, now);
+    for (const nodeId of awaited) {
+      if (store.get("node", nodeId)?.status.message === slowRestartMessage)
+        this.#sessions.awaitRestart(nodeId, gracePeriods, heartbeatPeriodMs, now);
+    }
     this.#unmarked = awaited;
     this.#markSome(store, now);
   }
@@ -398,8 +414,15 @@ export class Dispatcher {
     const waits = expired.length > 0 && (this.#outage.isOngoing || areMostSilent());
     return expired.flatMap((nodeId) => {
       const session = this.#sessions.end(nodeId);
+      const node = store.get("node", nodeId);
       // A node that the previous leader awaited may be only moments behind the others.
-      if (waits || judgeFitness(store.get("node", nodeId)).contact === "outage") {
+      const wasAwaited = judgeFitness(node).contact === "outage";
+      const isRestarting = stopReasonOf(node) === "restart" && !wasAwaited;
+      if (isRestarting && node?.status.message !== slowRestartMessage) {
+        const spentPeriods = session ? gracePeriods : gracePeriodsUnknown;
+        this.#sessions.awaitRestart(nodeId, spentPeriods, heartbeatPeriodMs, now);
+        markUnknown(nodeId, store, slowRestartMessage);
+      } else if (waits || wasAwaited) {
         this.#outage.waitFor(nodeId, heartbeatPeriodMs, now);
         markUnknown(nodeId, store, outageMessages.awaited);
       } else

@@ -48,6 +48,9 @@ export const overduePeriods = 1.4;
 /** The number of grace periods after a leader change, when agents still have to find the new leader. */
 export const gracePeriodsUnknown = 6;
 
+/** The number of silent periods for a node that has announced a restart: one minute by default. */
+export const restartPeriods = 12;
+
 /**
  * Minimum time allowed per node for reconnecting after a leader change. All nodes reconnect at once, and each session
  * costs the manager a handshake and several requests: a few milliseconds on a CPU that may be shared.

@@ -3,7 +3,7 @@
 
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
 import { isOnNode, overlayDriver } from "@swarmkit/spec";
-import { outageMessages } from "@swarmkit/spec/fitness";
+import { outageMessages, slowRestartMessage } from "@swarmkit/spec/fitness";
 import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
 import {
   encryptsNetworks,
@@ -64,7 +64,8 @@ export function noteReady(nodeId: string, message: string, store: Batch): void {
 export function markUnknown(nodeId: string, store: Batch, message: string = unknownMessage): void {
   changeNode(nodeId, store, (node) => {
     if (node.status.state === "DOWN" || node.status.message === outageMessages.awaited) return node;
-    if (node.status.message === unreportedMessage && message === unknownMessage) return node;
+    const isKept = [unreportedMessage, slowRestartMessage].includes(node.status.message);
+    if (isKept && message === unknownMessage) return node;
     return { ...node, status: { ...node.status, state: "UNKNOWN", message } };
   });
 }

@@ -24,6 +24,7 @@ import {
   recoveryWindowMs,
   registrationsMax,
   registrationWindowMs,
+  restartPeriods,
   sessionsMax,
   silenceStepMs,
   timerLatenessMsMax,
@@ -175,6 +176,12 @@ export class SessionTable {
       const reconnectMs = toReconnectMs(nodeIds.length, this.#withJitter(periodMs));
       this.#deadlines.set(nodeId, now + reconnectMs);
     }
+  }
+
+  /** Gives a node without a session the rest of the time for a restart, of which `spentPeriods` have passed. */
+  awaitRestart(nodeId: string, spentPeriods: number, periodMs: Millis, now: Millis): void {
+    const deadline = now + (restartPeriods - spentPeriods) * periodMs;
+    this.#deadlines.set(nodeId, Math.max(deadline, this.#deadlines.get(nodeId) ?? deadline));
   }
 
   /** Ends the node's session, but keeps its registration count for rate limiting. */

@@ -73,7 +73,7 @@ test("a stopped task is notified once, and then forgotten", () => {
     transaction.update("task", aTask({ ...task, status: { state: "SHUTDOWN" } }));
   });
   const last = harness.commits.slice(-1);
-  expect(last.flatMap((commit) => tracker.handle(commit))).toEqual(["web"]);
-  expect(last.flatMap((commit) => tracker.handle(commit))).toEqual([]);
+  expect(last.flatMap((commit) => tracker.handle(commit, harness.view))).toEqual(["web"]);
+  expect(last.flatMap((commit) => tracker.handle(commit, harness.view))).toEqual([]);
   expect(tracker.isDrained("web", harness.view)).toBeUndefined();
 });

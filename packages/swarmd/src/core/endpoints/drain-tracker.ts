@@ -1,6 +1,7 @@
 // Tracks, on the leader, which nodes may still route new connections to tasks that are shutting down.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { stopReasonOf } from "@swarmkit/spec/fitness";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import type { Commit, ReadView } from "../store/types.ts";
@@ -24,14 +25,19 @@ export class DrainTracker {
     return awaited && awaited.size === 0;
   }
 
-  /** Removes the tasks that have stopped and returns their IDs. */
-  handle(commit: Commit): readonly string[] {
-    return commit.events.flatMap((event) => {
-      if (event.table !== "task" || !this.#awaited.has(event.object.id)) return [];
-      if (event.kind !== "remove" && isToStop(event.object)) return [];
-      this.#awaited.delete(event.object.id);
-      return [event.object.id];
+  /** Removes the tasks that have stopped, or whose node is back from a shutdown, and returns their IDs. */
+  handle(commit: Commit, view: ReadView): readonly string[] {
+    if (this.#awaited.size === 0) return [];
+    const taskIds = commit.events.flatMap((event) => {
+      if (event.table === "task") return event.object.id;
+      if (event.table !== "node" || event.kind !== "update") return [];
+      if (stopReasonOf(event.old) !== "shutdown") return [];
+      return view.find("task", { by: "node", nodeId: event.object.id }).map(({ id }) => id);
     });
+    return taskIds.filter(
+      (id) =>
+        this.#awaited.has(id) && !isToStop(view.get("task", id), view) && this.#awaited.delete(id),
+    );
   }
 
   clear(): void {
@@ -43,7 +49,7 @@ export class DrainTracker {
     const known = this.#awaited.get(taskId);
     if (known !== undefined) return known;
     const task = view.get("task", taskId);
-    if (task === undefined || !isToStop(task)) return undefined;
+    if (task === undefined || !isToStop(task, view)) return undefined;
     const networkIds = new Set(overlayNetworkIds(task.networks));
     const nodes = view.find("node", { by: "all" }).filter((node) => {
       const isIn = overlayNetworkIds(node.attachments).some((id) => networkIds.has(id));
@@ -58,6 +64,8 @@ export class DrainTracker {
   }
 }
 
-function isToStop({ desiredState, status }: Task): boolean {
-  return compareTaskStates(desiredState, "SHUTDOWN") >= 0 && !isTerminal(status.state);
+function isToStop(task: Task | undefined, view: ReadView): boolean {
+  if (task === undefined || isTerminal(task.status.state)) return false;
+  if (compareTaskStates(task.desiredState, "SHUTDOWN") >= 0) return true;
+  return stopReasonOf(view.get("node", task.nodeId)) === "shutdown";
 }

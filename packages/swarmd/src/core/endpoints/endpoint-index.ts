@@ -45,6 +45,8 @@ const unknownNode: NodeFacts = {
   address: "",
   privateAddress: "",
   routing: "closed",
+  endedTaskIds: [],
+  isShuttingDown: false,
   byGossip: false,
   description: { hostname: "" },
 };
@@ -230,8 +232,12 @@ export class EndpointIndex {
         (it) => !isAvoided(it) && this.#byOwner.get(it.id)?.[0]?.state === "ACTIVE",
       );
       const routing = hasOthers && !areMostAvoided ? "last-resort" : "open";
-      for (const task of tasks.filter(isAvoided))
-        this.#routeTask(task, { ...this.#factsFor(task), routing }, view);
+      for (const task of tasks.filter(isAvoided)) {
+        const node = this.#factsFor(task);
+        // Nodes confirm only that they have dropped a draining task, and a shutdown waits for that.
+        const isWithdrawn = hasOthers && node.isShuttingDown;
+        this.#routeTask(task, { ...node, routing: isWithdrawn ? "closed" : routing }, view);
+      }
     }
     this.#unsettledIds.clear();
   }

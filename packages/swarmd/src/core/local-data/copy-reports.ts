@@ -1,7 +1,6 @@
 // Corrects the index with a node's report of its volumes, and tells the node which markers to change.
 
 import type {
-  AnnounceShutdownResponse,
   LastMounts,
   MarkerChange,
   ReportCopiesRequest,
@@ -18,7 +17,6 @@ import {
   roleOf,
   sharersOf,
 } from "@swarmkit/spec/data-model";
-import { reportedLabels } from "@swarmkit/spec/labels";
 import { findChooser, isMoveCommitted, versionOf } from "@swarmkit/spec/local-data";
 import {
   blankMarker,
@@ -167,19 +165,6 @@ function findStacks(
   const isNeeded = (stack: string): boolean =>
     existing.has(stack) || listLeftCopies(view, stack).some(({ hostname }) => hostname === host);
   return Object.fromEntries(stacks.map((stack) => [stack, isNeeded(stack)]));
-}
-
-/** The description that the node sends when it registers again replaces this one. */
-export function announceShutdown(
-  transaction: WriteTransaction,
-  nodeId: string,
-): Outcome<AnnounceShutdownResponse> {
-  const node = transaction.get("node", nodeId);
-  if (node?.description?.engine === undefined) return succeed({});
-  const labels = { ...node.description.engine.labels, [reportedLabels.shutDown]: "true" };
-  const engine = { ...node.description.engine, labels };
-  transaction.update("node", { ...node, description: { ...node.description, engine } });
-  return succeed({});
 }
 
 function isValid(copy: CopyRecord): boolean {

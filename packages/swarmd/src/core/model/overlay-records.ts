@@ -23,7 +23,7 @@ import {
 } from "@swarmkit/spec";
 import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
 import { isClusterMember } from "@swarmkit/spec/clusters";
-import { type Admission, judgeFitness } from "@swarmkit/spec/fitness";
+import { type Admission, endedTaskIdsOf, judgeFitness, stopReasonOf } from "@swarmkit/spec/fitness";
 import { isUnhealthy, isUnrouted } from "@swarmkit/spec/health";
 import { dataPathAddressOf, isSticky, privateAddressOf, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -40,6 +40,9 @@ export interface NodeFacts {
   readonly privateAddress: string;
   /** Whether new connections are routed to the node's tasks. */
   readonly routing: Admission;
+  /** The tasks that get no connections, although their stored status may still be RUNNING. */
+  readonly endedTaskIds: readonly string[];
+  readonly isShuttingDown: boolean;
   /** True if the node's endpoints are announced by Docker Engine through gossip. */
   readonly byGossip: boolean;
   /** Used to expand templates in the hostnames of the node's tasks. */
@@ -53,6 +56,8 @@ export function factsOf(node: Node): NodeFacts {
     address: dataPathAddressOf(node),
     privateAddress: privateAddressOf(node),
     routing: judgeFitness(node).routing,
+    endedTaskIds: endedTaskIdsOf(node),
+    isShuttingDown: stopReasonOf(node) === "shutdown",
     byGossip: usesGossip(node),
     description,
   };
@@ -165,8 +170,11 @@ function toPlace(
   return [{ id, networkId: network.id, address, nodeId, nodeAddress, state, ...nobody }];
 }
 
-function stateOf({ desiredState, status }: Task, { routing }: NodeFacts): EndpointState {
-  const isToStop = compareTaskStates(desiredState, "SHUTDOWN") >= 0;
+function stateOf(
+  { desiredState, id, status }: Task,
+  { endedTaskIds, routing }: NodeFacts,
+): EndpointState {
+  const isToStop = compareTaskStates(desiredState, "SHUTDOWN") >= 0 || endedTaskIds.includes(id);
   if (isToStop || routing === "closed" || isUnhealthy(status)) return "DRAINING";
   return status.state === "RUNNING" && routing === "open" ? "ACTIVE" : "REACHABLE";
 }

@@ -46,6 +46,7 @@ import { NodeSocket } from "./node-socket.ts";
 import { Observation } from "./observation.ts";
 import { renewAtStart } from "./renew-at-start.ts";
 import { type NodeStatus, StatusSocket } from "./status-socket.ts";
+import { findStopReason } from "./stop-reason.ts";
 
 export interface SwarmNodeOptions {
   readonly flags: SwarmdFlags;
@@ -126,7 +127,9 @@ export class SwarmNode {
   async stop(): Promise<void> {
     this.#parts?.renewer.stop();
     this.#usage?.stop();
-    await this.#entry?.stop({ releases: false });
+    const [reason] = await Promise.all([findStopReason(), this.#entry?.stop({ releases: false })]);
+    // The local manager must still be running, because it may be the leader or complete the quorum.
+    await this.#agent?.announceStop(reason);
     await this.#agent?.stop();
     await this.#manager?.drain();
     await this.#parts?.supervisor.stop();

@@ -19,7 +19,7 @@ export class ConnectionDrainApi {
   start(): void {}
 
   handle(commit: Commit): void {
-    for (const taskId of this.#tracker.handle(commit)) this.#answer(taskId);
+    for (const taskId of this.#tracker.handle(commit, this.#store.view())) this.#answer(taskId);
   }
 
   /** Nodes report again to the next leader. */

@@ -24,6 +24,7 @@ import type {
   StreamId,
 } from "../../../core/dispatcher/effects.ts";
 import { LeaderDispatcher } from "../../../core/dispatcher/leader-dispatcher.ts";
+import { describeNodeChange } from "../../../core/dispatcher/node-changes.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
@@ -112,6 +113,11 @@ export class DispatcherApi {
   }
 
   handle(commit: Commit): void {
+    for (const change of commit.events.flatMap((event) => describeNodeChange(event) ?? []))
+      this.#options.log[change.to === "DOWN" ? "warn" : "info"](
+        "a node's state has changed",
+        change,
+      );
     this.#perform(this.#dispatcher.handle(commit));
   }
 

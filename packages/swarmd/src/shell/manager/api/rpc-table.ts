@@ -74,9 +74,10 @@ import {
   updateVolume,
 } from "../../../core/control/volumes.ts";
 import { applyChanges } from "../../../core/deployments/apply-changes.ts";
+import { announceShutdown } from "../../../core/dispatcher/announce-shutdown.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
-import { announceShutdown, reportCopies } from "../../../core/local-data/copy-reports.ts";
+import { reportCopies } from "../../../core/local-data/copy-reports.ts";
 import { serveLocalData } from "../../../core/local-data/requests.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import {
@@ -411,8 +412,8 @@ export const rpcTable: RpcTable = {
   ReportCopies: inTransaction("participate", "volume", (request, tx, { nodeId }) =>
     reportCopies(request, tx, nodeId),
   ),
-  AnnounceShutdown: inTransaction("participate", "node", (_, tx, { nodeId }) =>
-    announceShutdown(tx, nodeId),
+  AnnounceShutdown: inTransaction("participate", "node", ({ reason }, tx, { nodeId }) =>
+    announceShutdown(tx, nodeId, reason),
   ),
   RenewLeases: onLeader("participate", "task", ({ leases }, request, { caller }) =>
     leases.renew(request, caller.nodeId).then(unwrap),

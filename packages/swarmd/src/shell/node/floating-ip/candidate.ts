@@ -1,8 +1,6 @@
 // Keeps keepalived in step with the leader's plan and with this node's health.
 
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import type { FloatingIpPlan } from "@swarmkit/proto/types";
 import { type FloatingIpReport, floatingIpLabel } from "@swarmkit/spec/floating-ip";
@@ -20,6 +18,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { listOwnLinks } from "../../base/own-address.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
+import { isLastStop } from "../stop-reason.ts";
 import { Arbitration } from "./arbitration.ts";
 import { findOwner } from "./find-owner.ts";
 import { isKeepalivedInstalled, Keepalived } from "./keepalived.ts";
@@ -202,13 +201,4 @@ export class Candidate {
 
 function digest(text: string): Buffer {
   return createHash("sha256").update(text).digest();
-}
-
-/** Whether the host is shutting down, or swarmd has been removed or replaced by a release that ignores keepalived. */
-async function isLastStop(): Promise<boolean> {
-  const system = spawnSync("systemctl", ["is-system-running"], { timeout: retryMs });
-  if (String(system.stdout).trim() === "stopping") return true;
-  const [, program = ""] = process.argv;
-  const installed = await readFile(program).catch(() => undefined);
-  return !program.endsWith(".ts") && !installed?.includes(floatingIpLabel);
 }

@@ -2,7 +2,7 @@
 // the core's effects.
 
 import type { Node, NodeDescription, SessionMessage, Task } from "@swarmkit/proto/types";
-import { writesLocalData } from "@swarmkit/spec/local-data-operations";
+import type { StopReason } from "@swarmkit/spec/fitness";
 import { AgentCore, type AgentEffect, type AgentInput } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
 import type { ResourceCall, ResourceOutcome } from "../../../core/agent/node-resource.ts";
@@ -31,6 +31,7 @@ import type { LeaseRunner } from "./lease-runner.ts";
 import { LeftoverSweeper } from "./leftover-sweeper.ts";
 import { LogSender } from "./log-sender.ts";
 import { SessionRunner } from "./session-runner.ts";
+import { StopReporter } from "./stop-reporter.ts";
 
 /** Notifies the node of agent events. */
 export interface AgentObserver {
@@ -89,6 +90,7 @@ export class Agent {
   readonly #logs: LogSender;
   readonly #exchanges: EngineExchanges;
   readonly #sweeper: LeftoverSweeper;
+  readonly #stops: StopReporter;
   readonly #local: NodeVolumes | undefined;
   readonly #services: readonly SessionService[];
   readonly #timer: DeadlineTimer;
@@ -134,6 +136,13 @@ export class Agent {
       clock,
       log,
     });
+    this.#stops = new StopReporter({
+      executor,
+      tasks: () => core.tasks(),
+      drained: (taskId) => executor.networks?.drained(taskId),
+      clock,
+      log,
+    });
     this.#services = this.#listServices();
     this.#timer = new DeadlineTimer(clock, {
       nextDeadline: () => core.nextDeadline(),
@@ -154,6 +163,7 @@ export class Agent {
     if (tasks.length > 0) this.#options.log.info("resuming tasks", { tasks: tasks.length });
     // A resumed task may never change state again, and the networks would not learn of it.
     for (const { task } of tasks) executor.networks?.taskChanged(task);
+    this.#stops.resume(tasks.map(({ task }) => task));
     this.#step({ type: "start", tasks });
   }
 
@@ -166,10 +176,14 @@ export class Agent {
     this.#step({ type: "outdated" });
   }
 
+  /** Call this before `stop`. For a shutdown, it waits a limited time until the tasks get no new connections. */
+  async announceStop(reason: StopReason): Promise<void> {
+    this.#options.log.info("stopping", { reason });
+    await this.#stops.announce(reason);
+  }
+
   /** Closes the session. Tasks keep running, and the next agent that uses this journal resumes them. */
   async stop(): Promise<void> {
-    if (this.tasks().some(({ spec }) => writesLocalData(spec)))
-      await this.#local?.reporter.announceShutdown();
     this.#step({ type: "stop" });
     this.#exchanges.stop();
     this.#stopping.abort();
@@ -232,6 +246,7 @@ export class Agent {
           executor.networks?.follow(manager, networkBootstrapKeys),
         lost: () => executor.networks?.sourceLost(),
       },
+      this.#stops,
     ];
   }
 
@@ -300,6 +315,7 @@ export class Agent {
         observer?.sessionLost?.(effect);
         break;
       case "session-replaced":
+        this.#stops.renewing();
         log.info(`registering again: ${effect.message}`);
         break;
       default:
@@ -361,7 +377,8 @@ export class Agent {
   }
 
   #describe(): Promise<void> {
-    return this.#options.describe().then(
+    const describing = this.#options.describe().then((it) => this.#stops.complete(it));
+    return describing.then(
       (description) => {
         this.#hostname = description.hostname;
         this.#step({ type: "described", description });

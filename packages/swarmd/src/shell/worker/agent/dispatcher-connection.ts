@@ -1,5 +1,6 @@
 import type {
   AnnounceShutdownRequest,
+  AnnounceShutdownResponse,
   AssignmentsMessage,
   AssignmentsRequest,
   HeartbeatRequest,
@@ -36,7 +37,7 @@ export interface DispatcherConnection extends EndpointSource {
   judgeLeftovers(request: JudgeLeftoversRequest): Promise<JudgeLeftoversResponse>;
   /** Reports all local volumes of this node. Managers without this RPC return `unimplemented`. */
   reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
-  announceShutdown(request: AnnounceShutdownRequest): Promise<unknown>;
+  announceShutdown(request: AnnounceShutdownRequest): Promise<AnnounceShutdownResponse>;
   readonly logs: LogBrokerConnection;
   /** Proxied Docker Engine requests. Managers without these RPCs return `unimplemented`. */
   readonly exchanges: ExchangeConnection;

@@ -306,15 +306,15 @@ export class DockerExecutor implements Executor {
   }
 
   /** Lists only this node's tasks, because several nodes can share one engine. */
-  async list(): Promise<readonly TaskTrace[]> {
-    if (this.#nodeId === undefined) return [];
-    const labels = [taskLabels.mark, `${taskLabels.nodeId}=${this.#nodeId}`];
+  async list(nodeId: string | undefined = this.#nodeId): Promise<readonly TaskTrace[]> {
+    if (nodeId === undefined) return [];
+    const labels = [taskLabels.mark, `${taskLabels.nodeId}=${nodeId}`];
     const containers = await this.#engine.listContainers(labels);
     const idOf = ({ Labels }: ContainerInfo): string => Labels[taskLabels.taskId] ?? "";
     const taskIds = new Set([
       ...containers.map(idOf),
-      ...(await listTasksWithVolumes(this.#engine, this.#nodeId)),
-      ...listTasksWithFiles(this.#nodeId).map(taskIdOfDirectory),
+      ...(await listTasksWithVolumes(this.#engine, nodeId)),
+      ...listTasksWithFiles(nodeId).map(taskIdOfDirectory),
     ]);
     const running = new Set(containers.filter(({ State }) => isRunning(State)).map(idOf));
     return [...taskIds].map((taskId) => ({ taskId, isRunning: running.has(taskId) }));

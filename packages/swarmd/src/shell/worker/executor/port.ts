@@ -229,12 +229,12 @@ export interface Executor {
   watchFaults?(listener: () => void): void;
   /** Describes this host. Throws a retryable `ExecutorError` while the engine is unreachable. */
   describe(): Promise<ExecutorDescription>;
-  /** Called when the node object changes. The first call precedes any call to `list`. */
+  /** Called when the node object changes. The first call precedes any call to `list` without an ID. */
   configure(node: Node): Promise<void>;
   /** Returns a controller for one task. Creating it has no side effects. */
   controller(task: Task): Controller;
   /** Lists this node's tasks on the host, so that orphaned tasks can be found. */
-  list(): Promise<readonly TaskTrace[]>;
+  list(nodeId?: string): Promise<readonly TaskTrace[]>;
   /**
    * Calls `listener` when an untracked task may be running, such as a container that an operator started. The agent
    * should then call `list`. Executors whose tasks cannot be started externally omit this method.

@@ -1,7 +1,6 @@
 // Reports this node's volumes to the managers, and applies the changes to their markers that the managers ask for.
 
 import type {
-  AnnounceShutdownRequest,
   ImageVolumes,
   ReportCopiesRequest,
   ReportCopiesResponse,
@@ -25,9 +24,7 @@ const retryDelayMs: Millis = 2000;
 const registrationDelayMsMax: Millis = 2000;
 /** A node registers again within seconds, unless it has lost its manager. */
 const reconnectionMsMax: Millis = 10_000;
-/** A manager that does not answer must not hold up the host's shutdown. */
-const announcementMsMax: Millis = 3000;
-/** Nor must it hold up a task's last status. */
+/** A manager that does not answer must not hold up a task's last status. */
 const confirmationMsMax: Millis = 3000;
 /** Nothing tells a node that a stopped service has become sticky, or that its keeper has been removed. */
 const refreshMs: Millis = 30_000;
@@ -36,7 +33,6 @@ const roundsMax = 200;
 
 export interface CopyIndex {
   reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
-  announceShutdown(request: AnnounceShutdownRequest): Promise<unknown>;
 }
 
 export interface CopyReporterOptions {
@@ -93,15 +89,6 @@ export class CopyReporter {
       this.#cancelTimer = undefined;
       void this.#reportOrRetry();
     });
-  }
-
-  /** Never rejects. Without the announcement, the managers treat the shutdown as a failure. */
-  async announceShutdown(): Promise<void> {
-    const { clock, log } = this.#options;
-    const announced = this.#index?.announceShutdown({}).catch((error: unknown) => {
-      log.info("cannot announce the shutdown to the managers", { reason: messageOf(error) });
-    });
-    if (announced !== undefined) await waitAtMost(clock, announcementMsMax, announced);
   }
 
   /**
