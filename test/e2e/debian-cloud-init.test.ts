@@ -3,11 +3,11 @@ import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
+import { makeSmallPackage, readSmallTree } from "../../scripts/debian-hosts/small-release.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { compress } from "../../scripts/release/compress.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { removeLibatomic } from "../lib/hosts/package-source.ts";
-import { makeSmallPackage, readSmallTree } from "../lib/hosts/small-release.ts";
 
 const isPossible = await hasDebianHostsFor("joining through cloud-init", "cloud-init");
 const settingsFile = "/etc/swarmkit/swarmd.conf";

@@ -1,12 +1,12 @@
 // Installs a release's Debian package on fresh hosts and follows a new user's first steps with its systemd unit.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
 import { readTutorialStep } from "../lib/apps/shop-tutorial.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const isPossible = await hasDebianHostsFor("the Debian package on bare hosts");
 const architecture = process.arch === "arm64" ? "arm64" : "amd64";

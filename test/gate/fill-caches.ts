@@ -1,5 +1,7 @@
 // Downloads and builds what the gate's tests keep in the cache. The runner starts it beside the quick jobs, so that a
 // new machine does not spend the tests' time limits on it.
+
+import { hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
 import {
   ensureCondaProgram,
   hasCondaProgramsFor,
@@ -8,7 +10,6 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
 import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
 import { buildBaseImage, hasShopProgramsFor } from "../lib/apps/shop-images.ts";
-import { hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const what = "the reference application";
 

@@ -1,11 +1,11 @@
 // Tests swarmd's units and Docker Engine under real systemd. The engine must never wait for a stopped network driver.
 import { beforeAll, describe, expect, test } from "vitest";
+import { installSwarm } from "../../scripts/debian-hosts/debian-engine-host.ts";
+import type { DebianHost } from "../../scripts/debian-hosts/debian-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { SwarmApi, type SwarmState } from "../../scripts/lib/swarm/swarm-api.ts";
-import { installSwarm } from "../lib/hosts/debian-engine-host.ts";
-import type { DebianHost } from "../lib/hosts/debian-host.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const title = "a host with systemd and a task on an overlay network";
 const isPossible = hasGoEngine("host-shutdown.test.ts") && (await hasDebianHostsFor(title));

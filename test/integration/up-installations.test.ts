@@ -2,13 +2,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { installEngine } from "../../scripts/debian-hosts/debian-engine-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
+import { makeSmallPackage } from "../../scripts/debian-hosts/small-release.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
-import { installEngine } from "../lib/hosts/debian-engine-host.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
-import { makeSmallPackage } from "../lib/hosts/small-release.ts";
 
 const title = "a worker that was changed manually";
 const isPossible = hasGoEngine("up-installations.test.ts") && (await hasDebianHostsFor(title));

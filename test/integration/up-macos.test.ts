@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
 import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { manifestFile } from "../../scripts/release/npm-package.ts";
 import { findNode, nodePackage, ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { imitateMacos, installWithNpm } from "../lib/hosts/npm-installation.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 

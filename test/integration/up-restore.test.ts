@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
@@ -11,7 +12,6 @@ import { Minio } from "../../scripts/lib/hosts/minio.ts";
 import { startPebble } from "../lib/apps/debian-pebble.ts";
 import { type LostShop, loseShop, prepareHost, psql } from "../lib/apps/lost-shop.ts";
 import type { Pebble } from "../lib/apps/pebble.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
 const what = "swarmctl up --restore";

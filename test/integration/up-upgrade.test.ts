@@ -3,6 +3,12 @@
 // run in order.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import {
+  installEngine,
+  installLargeImage,
+  installRsync,
+} from "../../scripts/debian-hosts/debian-engine-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
 import { say } from "../../scripts/lib/base/run.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
@@ -18,8 +24,6 @@ import { startPebble } from "../lib/apps/debian-pebble.ts";
 import type { Pebble } from "../lib/apps/pebble.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { startWriter } from "../lib/apps/steady-writer.ts";
-import { installEngine, installLargeImage, installRsync } from "../lib/hosts/debian-engine-host.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 import { offerRestic, removeLibatomic } from "../lib/hosts/package-source.ts";
 

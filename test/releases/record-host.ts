@@ -2,19 +2,19 @@
 // the sample has the standard paths, and none of this machine.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
-import { buildMariadbImage } from "../../scripts/lib/images/mariadb-image.ts";
-import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
-import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
-import { buildInstallTree } from "../../scripts/lib/swarm/previous-release.ts";
 import {
   installEngine,
   installLargeImage,
   installProgram,
   write,
-} from "../lib/hosts/debian-engine-host.ts";
-import type { DebianHost } from "../lib/hosts/debian-host.ts";
-import { DebianHosts } from "../lib/hosts/debian-hosts.ts";
+} from "../../scripts/debian-hosts/debian-engine-host.ts";
+import type { DebianHost } from "../../scripts/debian-hosts/debian-host.ts";
+import { DebianHosts } from "../../scripts/debian-hosts/debian-hosts.ts";
+import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
+import { buildMariadbImage } from "../../scripts/lib/images/mariadb-image.ts";
+import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { buildInstallTree } from "../../scripts/lib/swarm/previous-release.ts";
 import { startDockerRegistry } from "../lib/servers/docker-registry.ts";
 
 /** The first sample of 0.5.0, which added `up --local` and the later steps. */

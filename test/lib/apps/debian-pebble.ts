@@ -1,6 +1,6 @@
 // The ACME CA for a gateway on Debian hosts.
 import { expect, vi } from "vitest";
-import type { DebianHosts } from "../hosts/debian-hosts.ts";
+import type { DebianHosts } from "../../../scripts/debian-hosts/debian-hosts.ts";
 import { Pebble } from "./pebble.ts";
 
 const polling = { timeout: 120_000, interval: 500 };

@@ -4,11 +4,14 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
+import {
+  installEngine,
+  installLargeImage,
+} from "../../../scripts/debian-hosts/debian-engine-host.ts";
+import type { DebianHost } from "../../../scripts/debian-hosts/debian-host.ts";
 import { type Minio, minioCredentials } from "../../../scripts/lib/hosts/minio.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
-import { installEngine, installLargeImage } from "../hosts/debian-engine-host.ts";
-import type { DebianHost } from "../hosts/debian-host.ts";
 import type { Operator } from "../hosts/operator.ts";
 import { offerRestic } from "../hosts/package-source.ts";
 import type { Pebble } from "./pebble.ts";

@@ -1,8 +1,8 @@
 // A Compose project that stores each note three times: in PostgreSQL, in ./data, and in its image's VOLUME.
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
+import { installLargeImage } from "../../../scripts/debian-hosts/debian-engine-host.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
-import { installLargeImage } from "../hosts/debian-engine-host.ts";
 import type { UsedServers } from "../hosts/used-servers.ts";
 
 // The test image has no psql, so this sends a startup message, one query and a termination.

@@ -1,8 +1,8 @@
 // Installs login shells whose quoting rules differ from those of sh on Debian hosts.
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { DebianHost } from "../../../scripts/debian-hosts/debian-host.ts";
 import { findKept, unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
-import type { DebianHost } from "./debian-host.ts";
 
 /** Without the suite, apt prefers the version of a library that this machine has installed. */
 const packages = ["tcsh", "fish", "libpcre2-32-0"].map((name) => `${name}/bookworm`);

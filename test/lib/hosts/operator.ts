@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { DebianHosts } from "../../../scripts/debian-hosts/debian-hosts.ts";
+import { readSmallTree } from "../../../scripts/debian-hosts/small-release.ts";
 import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
 import type { TreeFile } from "../../../scripts/release/install-tree.ts";
 import { writeTree } from "../../../scripts/release/write-tree.ts";
-import type { DebianHosts } from "./debian-hosts.ts";
-import { readSmallTree } from "./small-release.ts";
 
 const timeoutMs = 600_000;
 

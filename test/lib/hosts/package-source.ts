@@ -1,7 +1,7 @@
 // An apt source on a Debian host's own disk, because the hosts reach no mirror.
 import { copyFileSync, mkdirSync } from "node:fs";
+import type { DebianHost } from "../../../scripts/debian-hosts/debian-host.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
-import type { DebianHost } from "./debian-host.ts";
 
 /** Publishes the files in /srv/packages/$1 as the package $1. */
 const publishScript = `cd /srv/packages

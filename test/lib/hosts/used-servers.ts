@@ -6,6 +6,10 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
+import { installEngine, write } from "../../../scripts/debian-hosts/debian-engine-host.ts";
+import type { DebianHost } from "../../../scripts/debian-hosts/debian-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../../../scripts/debian-hosts/debian-hosts.ts";
+import { makeSmallPackage } from "../../../scripts/debian-hosts/small-release.ts";
 import type { RunResult } from "../../../scripts/lib/base/run.ts";
 import {
   ensureCondaProgram,
@@ -13,11 +17,7 @@ import {
 } from "../../../scripts/lib/debian/conda-programs.ts";
 import { ensureNewestEngine } from "../../../scripts/lib/debian/debian-engine.ts";
 import { hasGoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
-import { installEngine, write } from "./debian-engine-host.ts";
-import type { DebianHost } from "./debian-host.ts";
-import { DebianHosts, hasDebianHostsFor } from "./debian-hosts.ts";
 import { Operator } from "./operator.ts";
-import { makeSmallPackage } from "./small-release.ts";
 
 export const serverNames: readonly string[] = ["srv1", "srv2", "srv3"];
 export const sudoPassword = "test-password";

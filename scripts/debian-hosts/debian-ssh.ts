@@ -2,7 +2,7 @@
 // user's own.
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import { runOrThrow } from "../lib/base/run.ts";
 
 export class HostsSsh {
   /** The directory to prepend to PATH. */

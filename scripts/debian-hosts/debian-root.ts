@@ -2,9 +2,9 @@
 // Docker Engine. It is built once and cached, and hosts never write to it.
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
-import { environment } from "../../../scripts/lib/base/search-path.ts";
-import { findKept, readMirror } from "../../../scripts/lib/debian/debian-packages.ts";
+import { runOrThrow, say } from "../lib/base/run.ts";
+import { environment } from "../lib/base/search-path.ts";
+import { findKept, readMirror } from "../lib/debian/debian-packages.ts";
 
 const suite = "bookworm";
 const packages = [

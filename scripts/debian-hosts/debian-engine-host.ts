@@ -1,11 +1,11 @@
 // Installs this machine's Docker Engine and the built release on a Debian host, both as systemd units.
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { runOrThrow } from "../../../scripts/lib/base/run.ts";
-import { findProgram } from "../../../scripts/lib/base/search-path.ts";
-import type { UnpackedEngine } from "../../../scripts/lib/debian/debian-engine.ts";
-import { installImage } from "../../../scripts/lib/images/install-image.ts";
-import { ensureTestImage, type ImportOptions } from "../../../scripts/lib/images/test-image.ts";
+import { runOrThrow } from "../lib/base/run.ts";
+import { findProgram } from "../lib/base/search-path.ts";
+import type { UnpackedEngine } from "../lib/debian/debian-engine.ts";
+import { installImage } from "../lib/images/install-image.ts";
+import { ensureTestImage, type ImportOptions } from "../lib/images/test-image.ts";
 import type { DebianHost } from "./debian-host.ts";
 import { readSmallTree } from "./small-release.ts";
 
@@ -71,12 +71,13 @@ export async function installProgram(host: DebianHost, program: string): Promise
   }
 }
 
-/** Installs the engine and swarmd, and starts a single-node swarm with the test image. */
-export async function installSwarm(host: DebianHost): Promise<void> {
+/** Installs the engine and swarmd, and starts a node with the test image. Without `settings`, it initializes a swarm. */
+export async function installSwarm(host: DebianHost, settings = ""): Promise<void> {
   await installEngine(host);
   const tree = await readSmallTree();
   for (const { path, data, mode } of tree) write(host, `/usr/${path}`, data, mode);
-  write(host, "/etc/swarmkit/swarmd.conf", `listen-remote-api = ${host.address}:4242\n`, 0o600);
+  const config = `listen-remote-api = ${host.address}:4242\n${settings}`;
+  write(host, "/etc/swarmkit/swarmd.conf", config, 0o600);
   await host.run("systemctl", "daemon-reload");
   await host.run("systemctl", "enable", "--now", "swarmd");
 }

@@ -3,16 +3,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import {
-  lastLines,
-  type RunResult,
-  run,
-  runOrThrow,
-  waitUntil,
-} from "../../../scripts/lib/base/run.ts";
-import { environment } from "../../../scripts/lib/base/search-path.ts";
-import { cgroupsOf, removeCgroups } from "../../../scripts/lib/engine/engine-slot.ts";
-import type { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
+import { lastLines, type RunResult, run, runOrThrow, waitUntil } from "../lib/base/run.ts";
+import { environment } from "../lib/base/search-path.ts";
+import { cgroupsOf, removeCgroups } from "../lib/engine/engine-slot.ts";
+import type { NetworkLab } from "../lib/hosts/network-lab.ts";
 
 const bootTimeoutMs = 120_000;
 const endTimeoutMs = 30_000;

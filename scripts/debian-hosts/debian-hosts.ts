@@ -14,11 +14,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describeError, runOrThrow } from "../../../scripts/lib/base/run.ts";
-import { skip } from "../../../scripts/lib/base/skip.ts";
-import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
-import { dirsIn } from "../../../scripts/lib/engine/engine-slot.ts";
-import { hasNetworkLabFor, NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
+import { describeError, runOrThrow } from "../lib/base/run.ts";
+import { skip } from "../lib/base/skip.ts";
+import { hasProgramsFor } from "../lib/debian/test-programs.ts";
+import { dirsIn } from "../lib/engine/engine-slot.ts";
+import { hasNetworkLabFor, NetworkLab } from "../lib/hosts/network-lab.ts";
 import { bootedUnit, bootScript, unwantedUnits } from "./debian-boot.ts";
 import { DebianHost, removeGroups } from "./debian-host.ts";
 import { type DebianImage, ensureDebianRoot } from "./debian-root.ts";

@@ -1,12 +1,12 @@
 // The built release with a script in place of its Node, which takes seconds to compress and to unpack on each host.
 // test/gate/up.test.ts, up-upgrade.test.ts and up-macos.test.ts install the real Node.
-import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
-import { nodePath } from "../../../packages/swarmctl/src/hosts/up/release-files.ts";
-import { makeDebianPackage } from "../../../scripts/release/debian-package.ts";
-import { type TreeFile, textFile } from "../../../scripts/release/install-tree.ts";
-import { readManifest } from "../../../scripts/release/manifest.ts";
-import { ownArchitecture } from "../../../scripts/release/pinned-node.ts";
-import { readTree } from "../../../scripts/release/read-tree.ts";
+import { formatShellLine } from "../../packages/spec/src/parse/index.ts";
+import { nodePath } from "../../packages/swarmctl/src/hosts/up/release-files.ts";
+import { makeDebianPackage } from "../release/debian-package.ts";
+import { type TreeFile, textFile } from "../release/install-tree.ts";
+import { readManifest } from "../release/manifest.ts";
+import { ownArchitecture } from "../release/pinned-node.ts";
+import { readTree } from "../release/read-tree.ts";
 
 /** Every Debian test host has this machine's Node here, outside its PATH. */
 export const sharedNode = "/opt/shared/node";
