@@ -13,6 +13,8 @@ export interface ProgramText {
   readonly line: number;
   /** The cache file, unique to this text and Node.js version. Its name starts with `keptPrefix`. */
   readonly keptPath: string;
+  /** A cache of fewer functions, which is used while there is no other. */
+  readonly interimPath?: string;
 }
 
 export interface LoadedProgram<T> {
@@ -28,14 +30,16 @@ const keptMax = 4;
 export const keptPrefix = "program-";
 
 /** Compiles and evaluates a program, using its code cache if available. */
-export function loadProgram<T>({ text, path, line, keptPath }: ProgramText): LoadedProgram<T> {
-  const cachedData = readKept(keptPath);
+export function loadProgram<T>(program: ProgramText): LoadedProgram<T> {
+  const { text, path, line, keptPath, interimPath } = program;
+  const kept = readKept(keptPath);
+  const cachedData = kept ?? (interimPath === undefined ? undefined : readKept(interimPath));
   const script = new Script(text, {
     filename: path,
     lineOffset: line,
     ...(cachedData !== undefined && { cachedData }),
   });
-  const isUsed = cachedData !== undefined && script.cachedDataRejected === false;
+  const isUsed = kept !== undefined && script.cachedDataRejected === false;
   // Free these megabytes now, so that startup reuses them. Small buffers share their memory with others.
   if (cachedData !== undefined && cachedData.length > Buffer.poolSize)
     cachedData.buffer.transfer(0);

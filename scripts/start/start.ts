@@ -36,13 +36,17 @@ export function start(
   const { path, line, digest } = place;
   // A cache holds the code of the run that wrote it. A deployment needs far more, which would slow other commands down.
   const variant = process.argv.includes("deploy") ? "-deploy" : "";
+  const keptPath = `${cache}/${keptPrefix}${process.version}-${process.arch}-${digest}${variant}`;
+  // DNS queries wait while swarmd restarts, so a new release compiles what it can before the old one stops.
+  const interimPath = `${keptPath}-upgrade`;
   const source = String(wrapper);
   const loaded = loadProgram<Program>({
     // The parentheses make V8 compile the program without preparsing it. Adding them here would copy the whole text.
     text: source.slice(source.indexOf("(function"), -1),
     path,
     line,
-    keptPath: `${cache}/${keptPrefix}${process.version}-${process.arch}-${digest}${variant}`,
+    keptPath: process.argv[2] === "prepare-upgrade" ? interimPath : keptPath,
+    interimPath,
   });
   loaded.value(load, module, dir, importModule, loaded.keep);
 }

@@ -34,6 +34,21 @@ test("compiled code is cached for the next start", async () => {
   expect(second.keep).toBeUndefined();
 });
 
+test("an interim cache does not keep a complete one from being written", async () => {
+  const interimPath = `${kept}-upgrade`;
+  await load(interimPath).keep?.();
+  const loaded = loadProgram<Half>({
+    text,
+    path: "/half.js",
+    line: 0,
+    keptPath: kept,
+    interimPath,
+  });
+  expect(loaded.value(8)).toBe(4);
+  await loaded.keep?.();
+  expect(load(kept).keep).toBeUndefined();
+});
+
 test.each<[string, (bytes: Buffer) => Uint8Array | string]>([
   ["that is empty", () => ""],
   ["that is cut off", (bytes) => bytes.subarray(0, bytes.length / 2)],

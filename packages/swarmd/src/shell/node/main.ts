@@ -51,6 +51,7 @@ async function main(): Promise<void> {
 /** Run by the new release before the old swarmd is stopped. */
 async function prepareUpgrade(): Promise<void> {
   const count = await setUpStandbyEverywhere().catch((error) => fail(error, exitStatuses.failed));
+  if (typeof keepCompiled === "function") await keepCompiled();
   process.stdout.write(
     `Overlay networks that will queue DNS queries while swarmd restarts: ${count}\n`,
   );

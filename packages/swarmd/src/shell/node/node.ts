@@ -96,6 +96,8 @@ export class SwarmNode {
     const factory = createExecutorFactory(flags, paths, { gossip: this.#gossip, log });
     const loadTasks = (): Promise<readonly Task[]> => Journal.readTasks(journalPath(paths), log);
     this.#executor = await chooseExecutor(flags, factory, { paths, log, loadTasks });
+    // Lookups are waiting, and on a busy host the rest of the startup would delay them by seconds.
+    await this.#executor.networks?.namesResumed?.();
     const parts = await this.#enterSwarm(paths);
     await this.#takeCommands(parts);
     const { nodeId, role } = parts.security.identity;

@@ -137,6 +137,8 @@ export interface HostNetworks {
   readonly silentNodes?: number;
   /** The data path address, if this node shares an unencrypted network with another. */
   readonly plaintextAddress?: string | undefined;
+  /** Resolves when the DNS queries that waited for this swarmd have been released, or after a few seconds. */
+  namesResumed?(): Promise<void>;
   /** Called when a task is added to this node or its status changes. */
   taskChanged(task: Task): void;
   /** Called when a task has been removed from this node. */

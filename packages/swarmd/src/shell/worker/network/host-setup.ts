@@ -41,6 +41,7 @@ export interface PreviousState {
 
 export class HostSetup {
   readonly #options: HostSetupOptions;
+  readonly #resumed = Promise.withResolvers<void>();
   #plugin: EnginePlugin | undefined;
   #lock: Turn | undefined;
   #unavailableReason: string | undefined;
@@ -60,6 +61,11 @@ export class HostSetup {
     return this.#canPreserveSourceIps;
   }
 
+  /** Resolves when DNS serves the previous swarmd's networks, or cannot do so for now. */
+  get namesResumed(): Promise<void> {
+    return this.#resumed.promise;
+  }
+
   /** Returns undefined if the host does not support overlay networks. The node then runs without them. */
   async open(ports: NetworkPorts): Promise<PreviousState | undefined> {
     const { changed, dns, log, signal, unblocked } = this.#options;
@@ -70,6 +76,7 @@ export class HostSetup {
     try {
       return await this.#setUp(ports, hadNetworks);
     } catch (error) {
+      this.#resumed.resolve();
       const reason = messageOf(error);
       if (!signal.aborted) log.info("overlay networks are unavailable on this node", { reason });
       await this.closeDriver();
@@ -98,6 +105,7 @@ export class HostSetup {
       signal.throwIfAborted();
       await dns.resume();
     }
+    this.#resumed.resolve();
     const { whyNoSourceIps: reason } = await probeKernel();
     this.#canPreserveSourceIps = reason === undefined;
     if (reason !== undefined) {
@@ -129,6 +137,7 @@ export class HostSetup {
     if (!isAcquired && !signal.aborted) {
       log.info("overlay networks are not available on this node yet", { reason: lockedByOther });
       this.#unavailableReason = lockedByOther;
+      this.#resumed.resolve();
       unblocked();
       changed();
     }

@@ -41,6 +41,8 @@ import { type NetworkStage, waitForNetwork } from "./wait-for-network.ts";
 
 /** How long the node description waits for the engine to find the network driver. */
 const openingMsMax: Millis = 10_000;
+/** How long the rest of swarmd's startup waits for DNS. Most clients have given up by then. */
+const resumeMsMax: Millis = 5000;
 
 export interface OverlayNetworksOptions {
   readonly clock: Clock;
@@ -145,6 +147,10 @@ export class OverlayNetworks implements HostNetworks {
   async isOffered(): Promise<boolean> {
     await waitAtMost(this.#options.clock, openingMsMax, this.#opened.promise);
     return this.#isOffered;
+  }
+
+  async namesResumed(): Promise<void> {
+    await waitAtMost(this.#options.clock, resumeMsMax, this.#host.namesResumed);
   }
 
   get #isOffered(): boolean {
