@@ -13,6 +13,7 @@ import { measureSite } from "./faults/ha/measure.ts";
 import type { Programs } from "./faults/lab.ts";
 import type { FaultOptions } from "./faults/options.ts";
 import type { System } from "./faults/orchestrator.ts";
+import { measureSystemd } from "./faults/systemd/rows.ts";
 import { formatRow, type Results, tableHead } from "./faults/table.ts";
 import { type Outcome, type Row, runTrial } from "./faults/trial.ts";
 import type { Place } from "./managers.ts";
@@ -36,6 +37,7 @@ export async function measureFaults({
   const swarmd = join(copy.path, "swarmd.cjs");
   if (faults.rows.length > 0) await runMatrix(faults, swarmd, signal);
   if (faults.siteRows.length > 0) await measureSite(faults.siteRows, swarmd, signal);
+  if (faults.systemdRows.length > 0) await measureSystemd(faults.systemdRows, signal);
   return [];
 }
 
