@@ -34,6 +34,7 @@ describe.runIf(isPossible)(title, () => {
     await host.restart();
     expect(await untilReplaced(1)).toEqual(["RUNNING", "SHUTDOWN"]);
     await expectNoStall();
+    expect(await readStopReasons()).toEqual(["shutdown"]);
   });
 
   test("runs the task again after a restart of the engine", async () => {
@@ -55,6 +56,7 @@ describe.runIf(isPossible)(title, () => {
       "inactive",
     );
     await sh("swarmctl service update --force web");
+    expect((await readStopReasons()).slice(-2)).toEqual(["shutdown", "restart"]);
   });
 
   test("restarts swarmd immediately after one crash, and with a delay after a second", async () => {
@@ -74,6 +76,11 @@ function untilReplaced(count: number): Promise<readonly string[]> {
     check,
     90_000,
   );
+}
+
+async function readStopReasons(): Promise<readonly string[]> {
+  const log = await sh("journalctl --unit swarmd --output cat");
+  return log.match(/(?<="reason":"announced a )\w+/g) ?? [];
 }
 
 async function expectNoStall(): Promise<void> {
