@@ -56,7 +56,7 @@ export function judgeFloatingIp(
   if (holders.length > 1) {
     const why = `${nameNodes(holders)} do not receive each other's VRRP packets`;
     const remedy =
-      "allow IP protocol 112 and UDP port 791 between the nodes, in every firewall and security group";
+      "allow IP protocol 112 and UDP port 791 between the nodes, in every firewall and security group; if your cloud has no such rule, use an address on an unfiltered private network, or a load balancer";
     return found("floating-ip-conflict", "is on several nodes", why, { remedy });
   }
   if (holders[0]?.role === "elected") {

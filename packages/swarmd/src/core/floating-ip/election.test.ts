@@ -143,6 +143,13 @@ test.each([
   expect(judgeFloatingIp(address, [reporting(1, { role }), reporting(2, other)])?.code).toBe(code);
 });
 
+test("a conflict has a remedy for a firewall that cannot allow VRRP", () => {
+  const holders = [1, 2].map((index) => reporting(index, { role: "holder" }));
+  expect(judgeFloatingIp(address, holders)?.reasons[0]?.remedy).toMatch(
+    /private network.*load balancer/,
+  );
+});
+
 test("a removed peer stays listed until it has had the time to stop", () => {
   const peers = new PeerList();
   peers.update(["a", "b"], 0);
