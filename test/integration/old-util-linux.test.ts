@@ -61,6 +61,19 @@ describe.runIf(isPossible)("with util-linux 2.32", () => {
     expect(readFileSync(join(volume, "file"), "utf8")).toBe("data\n");
   });
 
+  test("a program has a read-only /proc that shows nothing of the host", async () => {
+    const script = `
+      test -r /proc/self/auxv && echo auxv
+      ls /proc | grep -v '^[0-9]'
+      echo name > /proc/self/comm || echo read-only
+      for root in /proc/[0-9]*/root; do ls $root/etc; done
+      for file in /proc/[0-9]*/fd/*; do test -d $file && echo directory; done; true`;
+    const { daemon } = startDaemon(
+      `console.log(await runConfined({ ...options, script: ${JSON.stringify(script)} }));`,
+    );
+    expect(await text(daemon.stdout)).toBe("auxv\nself\nthread-self\nread-only\n\n");
+  });
+
   test.each([
     ["the daemon is killed", 'process.kill(process.pid, "SIGKILL")'],
     ["the request is aborted", "abort.abort()"],

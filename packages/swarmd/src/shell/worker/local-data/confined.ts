@@ -22,6 +22,9 @@ const environment = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
 /**
  * The new root has the volume, read-only copies of the system's programs, and /dev/null. The volume's options are set by
  * a remount, because before util-linux 2.33, a bind mount ignores all options except `ro`.
+ *
+ * Some coreutils cannot start without /proc/self/auxv. A link in the volume can point into /proc, so it has only this PID
+ * namespace's processes, and not the kernel's settings or memory. Before Linux 5.8 that is impossible, and it stays empty.
  */
 const enterVolume = `
 set -e
@@ -31,7 +34,7 @@ check() { case $1 in */.) [ "$(readlink "$2")/." = "$1" ] || { echo "$1 has beco
 check "$1" /proc/self/cwd
 check "$4" /proc/self/fd/5
 mount -n -t tmpfs -o size=1m,mode=755 confined /tmp
-mkdir /tmp/volume /tmp/dev
+mkdir /tmp/volume /tmp/dev /tmp/proc
 mount -n --no-canonicalize --bind . /tmp/volume
 mount -n --no-canonicalize -o "remount,bind,$2,nodev,nosuid" . /tmp/volume
 if [ -n "$4" ]; then
@@ -47,6 +50,8 @@ for name in usr bin sbin lib lib64; do
 done
 : > /tmp/dev/null
 mount -n --bind /dev/null /tmp/dev/null
+mount -n -t proc -o ro,nodev,noexec,nosuid,subset=pid proc /tmp/proc 2> /dev/null || :
+[ ! -e /tmp/proc/sys ] || umount -n /tmp/proc
 script=$3
 shift 4
 exec chroot /tmp sh -c "cd /volume; $script" sh "$@"
