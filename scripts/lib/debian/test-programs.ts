@@ -47,6 +47,7 @@ const packageOfProgram = {
   "prometheus-alertmanager": "prometheus-alertmanager",
   promtool: "prometheus",
   psql: "postgresql-client",
+  python3: "python3",
   "redis-server": "redis-server",
   restic: "restic",
   rsync: "rsync",
