@@ -17,6 +17,32 @@ const limits: Readonly<Record<Pressure, { readonly share: number; readonly amoun
 /** Each change is a write to the store, so a condition clears only well above its limit. */
 const recoveryFactor = 1.5;
 
+/** The result of statfs. */
+export type FileSystemSize = Readonly<
+  Record<"type" | "bsize" | "blocks" | "bavail" | "files" | "ffree", number>
+>;
+
+const zfsType = 0x2fc12fc1;
+
+/**
+ * The size of a ZFS dataset is its own data plus the pool's free space, so it shrinks while other datasets, such as the
+ * engine's layers, fill the pool. A dataset therefore counts as at least the size from which the absolute limit applies.
+ */
+export function toSupplies(size: FileSystemSize): Readonly<Record<"disk" | "inodes", Supply>> {
+  const { bavail, blocks, bsize, ffree, files, type } = size;
+  const totalMin = type === zfsType ? limits.disk.amount / limits.disk.share : 0;
+  return {
+    disk: { available: bavail * bsize, total: Math.max(blocks * bsize, totalMin) },
+    inodes: { available: ffree, total: files },
+  };
+}
+
+/** The used share of a file system's bytes or inodes, whichever is higher. */
+export function findUsedShare(size: FileSystemSize): number {
+  const supplies = Object.values(toSupplies(size));
+  return Math.max(...supplies.map(({ available, total }) => total && 1 - available / total));
+}
+
 export function findPressures(
   supplies: Readonly<Record<Pressure, readonly Supply[]>>,
   before: readonly Pressure[],

@@ -12,7 +12,7 @@ import {
 import { reportedLabels } from "@swarmkit/spec/labels";
 import type { Pressure } from "@swarmkit/spec/local-data";
 import { FaultHolds } from "../../../core/agent/fault-holds.ts";
-import { findPressures } from "../../../core/agent/pressure.ts";
+import { findPressures, toSupplies } from "../../../core/agent/pressure.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { atomicWrite } from "../../base/atomic-file.ts";
@@ -158,14 +158,11 @@ class PressureGauge {
   /** Ignores a directory that swarmd cannot see, such as the engine's when swarmd runs in a container. */
   async measure(directories: readonly string[]): Promise<readonly Pressure[]> {
     const found = await Promise.all(directories.map((path) => statfs(path).catch(() => [])));
-    const disks = found.flat();
+    const disks = found.flat().map(toSupplies);
     const next = findPressures(
       {
-        disk: disks.map(({ bavail, blocks, bsize }) => ({
-          available: bavail * bsize,
-          total: blocks * bsize,
-        })),
-        inodes: disks.map(({ ffree, files }) => ({ available: ffree, total: files })),
+        disk: disks.map(({ disk }) => disk),
+        inodes: disks.map(({ inodes }) => inodes),
         // On Linux this includes the page cache that can be reclaimed.
         memory: [{ available: freemem(), total: totalmem() }],
       },

@@ -4,6 +4,7 @@
 // candidates were chosen, and the ledger refuses the removal if a task has asked since.
 import { statfs } from "node:fs/promises";
 import { isPushedImage, listImageNames, registryAuthFor } from "@swarmkit/spec/images";
+import { findUsedShare } from "../../../core/agent/pressure.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
   CollectionBackOff,
@@ -85,8 +86,7 @@ export class ImageCollector {
   async #readUsedShare(): Promise<number> {
     const { engine, layerDirectory } = this.#options;
     const directory = layerDirectory() ?? (await engine.setup()).DockerRootDir;
-    const { bavail, blocks, ffree, files } = await statfs(directory);
-    return Math.max(blocks && 1 - bavail / blocks, files && 1 - ffree / files);
+    return findUsedShare(await statfs(directory));
   }
 
   async #findCandidates(): Promise<readonly ImageEntry[]> {

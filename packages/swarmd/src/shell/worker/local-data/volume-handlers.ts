@@ -4,7 +4,7 @@ import { readRequestName } from "@swarmkit/spec/directories";
 import { isSuperseded } from "@swarmkit/spec/local-data";
 import { blankMarker } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
-import { findPressures } from "../../../core/agent/pressure.ts";
+import { findPressures, toSupplies } from "../../../core/agent/pressure.ts";
 import { handOver } from "../../../core/local-data/markers.ts";
 import {
   type StreamOperation,
@@ -295,14 +295,14 @@ async function findRoom(disk: Disk, path: string): Promise<number | undefined> {
 
 async function checkRoom(volumes: LocalVolumes, bytes: number, remedy: string): Promise<void> {
   const root = await volumes.locateRoot();
-  const { bavail, blocks, bsize, ffree, files } = await volumes.disk.statfs(root);
+  const { disk, inodes } = toSupplies(await volumes.disk.statfs(root));
   const supplies = {
-    disk: [{ available: bavail * bsize - bytes, total: blocks * bsize }],
-    inodes: [{ available: ffree, total: files }],
+    disk: [{ ...disk, available: disk.available - bytes }],
+    inodes: [inodes],
     memory: [],
   };
   // These are the limits at which pressure clears, so the copy stops well before it causes any.
   if (findPressures(supplies, ["disk", "inodes"]).length === 0) return;
-  const why = `the disk has too little room for a second copy of the data (${Math.floor((bavail * bsize) / 2 ** 20)} MiB free)`;
+  const why = `the disk has too little room for a second copy of the data (${Math.floor(disk.available / 2 ** 20)} MiB free)`;
   throw new VolumeError(507, `${why}; ${remedy}`);
 }
