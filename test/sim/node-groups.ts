@@ -60,6 +60,8 @@ export class NodeGroups {
     this.#releaseMachines();
     this.#expectSize(this.#max * tasksPerNode - 1);
     this.#expectSize(3);
+    if (this.#random.chance(0.3)) for (const machine of cloud.machines.keys()) cloud.crash(machine);
+    checks.groups.isRemoving = true;
     this.#request("remove the group", (tx) => removeNodeGroup({ name, keepMachines: false }, tx));
     this.#await("progress", () => this.#status() && "the group still exists", true);
     world.runUntil(world.nowMs + quietMs);

@@ -1,6 +1,10 @@
 // Checks the rules of node groups against the provider's calls and the committed nodes. It reads no group's records.
 import type { Node } from "../../../packages/proto/gen/types.ts";
-import { hostFaultsOf, isEngineFault } from "../../../packages/spec/src/fitness/index.ts";
+import {
+  hostFaultsOf,
+  isEngineFault,
+  outageMessages,
+} from "../../../packages/spec/src/fitness/index.ts";
 import { nodeMarkers, resourceKinds } from "../../../packages/spec/src/labels.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
@@ -12,6 +16,8 @@ export class GroupCheck {
   readonly removedByUser = new Set<string>();
   /** The highest maximum that the user has requested. */
   sizeMax = 0;
+  /** Whether the user has asked for all machines to be deleted. */
+  isRemoving = false;
   readonly #withReportedData = new Set<string>();
   readonly #created = new Set<string>();
   readonly #deleted = new Set<string>();
@@ -66,6 +72,8 @@ export class GroupCheck {
     const { id, status } = node;
     if (isManager(node)) throw new Violation("no manager deleted", `${id} is a manager`);
     if (node.description === undefined) return;
+    if (this.isRemoving && (status.state === "DOWN" || status.message === outageMessages.awaited))
+      return;
     if (status.state !== "DOWN" && this.#withOrphans.has(id))
       throw new Violation("drain first", `${id} is removed with running tasks`);
     // Without its engine, a node can no more list its volumes than one that is down. `sawDelete` covers the reported ones.
@@ -77,7 +85,7 @@ export class GroupCheck {
     const down = workers.filter(
       (one) => one.status.state === "DOWN" && one.spec.availability !== "DRAIN",
     );
-    if (down.length >= 2 && 3 * down.length > workers.length)
+    if (!this.isRemoving && down.length >= 2 && 3 * down.length > workers.length)
       throw new Violation(
         "stop in an outage",
         `${id} is removed while ${down.length} of ${workers.length} are down`,

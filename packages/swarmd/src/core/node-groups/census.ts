@@ -53,11 +53,12 @@ export class Census {
 
   /**
    * Returns the affected workers if they are several, include one of the group's, and are over a third of the group
-   * or of the swarm. A partition is then more likely than so many dead machines.
+   * or of the swarm. A partition is then more likely than so many dead machines. That makes no difference to a removal,
+   * which deletes the machines whether or not they are dead.
    */
   findOutage(isAffected: (node: Node) => boolean): readonly Node[] | undefined {
     const own = this.withNodes("member", "draining", "kept").map(({ node }) => node);
-    if (!own.some(isAffected)) return undefined;
+    if (this.group.state === "removing" || !own.some(isAffected)) return undefined;
     for (const nodes of [own, this.view.find("node", { by: "role", role: "WORKER" })]) {
       const workers = nodes.filter((node) => node.description && !isManager(node));
       // A node that was drained first is down on purpose.
@@ -79,6 +80,11 @@ export function isReady(node: Node | undefined): boolean {
 
 export function isDown(node: Node | undefined): boolean {
   return node?.status.state === "DOWN";
+}
+
+/** Whether the node is down, or would be if most others had not fallen silent too. */
+export function isSilent(node: Node | undefined): boolean {
+  return isDown(node) || judgeFitness(node).contact === "outage";
 }
 
 /** Whether the node can start no task, and runs no replica that deleting its machine would stop. */

@@ -16,6 +16,7 @@ import {
   isInMaintenance,
   isManager,
   isReady,
+  isSilent,
   isUseless,
   type Machine,
   type Member,
@@ -163,11 +164,12 @@ export class GroupController {
     return this.#reports.plan(census.group, [...due, ...unfit], now);
   }
 
-  /** Returns the names of the machines that have failed to join, or have been down or useless for too long. */
+  /** Returns the names of the machines that have failed to join, or have been down or useless for too long. A removal does not wait. */
   #findLost({ census, store }: Pass): readonly string[] {
     const { joinTimeoutMs, replaceAfterMs } = census.group;
     const isLost = (machine: Machine): boolean => {
       const { name, node, phase } = machine;
+      if (census.group.state === "removing" && phase !== "joining" && isSilent(node)) return true;
       if (phase !== "joining")
         return (
           (isDown(node) || isUseless(store, node)) &&
@@ -192,7 +194,7 @@ export class GroupController {
       const isJoining = machine.phase === "joining";
       if (isJoining)
         this.#backOff(pass, explainJoin(store, machine, this.#provider.isListed(machine.name)));
-      else if (isReplacing) continue;
+      else if (isReplacing && census.group.state !== "removing") continue;
       const isKnown = isJoining || !owesReport(store, machine) || this.#reports.take(machine.name);
       if (!isKnown && !this.#reports.hasFailed(machine.name)) continue;
       if (isKnown && this.#retire(pass, machine)) isReplacing = true;
@@ -346,6 +348,6 @@ function isDrained(census: Census, machine: Member): boolean {
 /** Whether a lost machine could be deleted, and its node can still list its volumes first. */
 function owesReport(view: ReadView, machine: Machine): boolean {
   const { node } = machine;
-  if (isDown(node) || hostFaultsOf(node?.description?.engine).some(isEngineFault)) return false;
+  if (isSilent(node) || hostFaultsOf(node?.description?.engine).some(isEngineFault)) return false;
   return new Protection(view).explain(machine) === undefined;
 }
