@@ -123,6 +123,19 @@ describe("when most nodes fall silent", () => {
     expect(swarm.states()).toEqual(["DOWN", "DOWN", "DOWN"]);
   });
 
+  it("their tasks do not count as replicas until they return", () => {
+    const swarm = new Swarm();
+    swarm.create("web", { replicas: 3 });
+    const request = { services: [swarm.service("web").id] };
+    const count = () =>
+      listServiceStatuses(request, swarm.world.view).value.statuses[0].runningTasks;
+    swarm.cut(workers, 2 * minute);
+    expect(count()).toBe(0);
+    expect(swarm.problems()).toEqual(["Most nodes have lost contact with the leader"]);
+    swarm.cut([], 30 * second);
+    expect(count()).toBe(3);
+  });
+
   it.each([1, 5])("one that stays away after %i minutes is replaced soon", (minutes) => {
     const swarm = new Swarm();
     swarm.create("web", { replicas: 3 });

@@ -62,7 +62,7 @@ export function judgeFitness(node: Node | undefined): Fitness {
     isDisabled: disabling !== undefined,
     placement: isClosed ? "closed" : faults.length > 0 || stop ? "last-resort" : "open",
     routing: isAway || faults.some(isNetworkFault) ? "last-resort" : "open",
-    isCounted: !isEngineUnobserved(engine),
+    isCounted: contact !== "outage" && !isEngineUnobserved(engine),
   };
   verdicts.set(node, fitness);
   return fitness;

@@ -222,12 +222,12 @@ export function explainService(
 /** Tasks that were stopped with their node or engine have not failed, but the restart policy may forbid replacements. */
 function explainVacancy(
   service: Service,
-  { counts, health }: Assessment,
+  { counts, health, sums }: Assessment,
   nowMs: number,
 ): readonly Reason[] {
   const { meta, spec } = service;
-  // A paused update explains why a new service has no tasks yet.
-  if (isUpdatePaused(service)) return [];
+  // A paused update explains why a new service has no tasks yet. Tasks on silent nodes may be serving.
+  if (isUpdatePaused(service) || sums.serving) return [];
   const isVacant =
     health === "starting" && counts.running + counts.starting + counts.completed === 0;
   if (!isVacant || isJob(spec) || nowMs - toMs(meta.updatedAt) < taskCreationMsMax) return [];

@@ -65,7 +65,12 @@ export function toSlotState(siblings: readonly Task[], facts: Facts): SlotState 
   const running = siblings.filter(
     ({ nodeId, status }) => isAvailable(status) && judgeFitness(nodes.get(nodeId)).isCounted,
   );
-  const serving = running.filter((one) => isServing(one, current, facts));
+  // The silence of most nodes is one problem, and may be the leader's. It does not show that a service is down.
+  const unheard = siblings.filter(
+    ({ nodeId, status }) =>
+      isAvailable(status) && judgeFitness(nodes.get(nodeId)).contact === "outage",
+  );
+  const serving = [...running, ...unheard].filter((one) => isServing(one, current, facts));
   const outdated = running.filter((one) => isTaskDirty(service, one, nodes.get(one.nodeId)));
   const counts = {
     [condition]: 1,

@@ -1,4 +1,5 @@
 import { countTasks } from "@swarmkit/spec";
+import { outageMessages } from "@swarmkit/spec/fitness";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
@@ -44,14 +45,25 @@ test("tasks on a down node are not counted, and idle services are omitted", () =
   });
   expect(counter.find("2", harness.view)).toEqual({ running: 1, wanted: 1, completed: 0 });
   expect(counter.find("gone", harness.view)).toBeUndefined();
+  const counts = ["", outageMessages.awaited].map((message) => {
+    put(harness, "node", aNode({ id: "up", status: { state: "UNKNOWN", message } }));
+    return counter.find("2", harness.view)?.running;
+  });
+  expect(counts).toEqual([1, 0]);
 });
 
 const few = fc.integer({ min: 0, max: 3 }).map(String);
 /** A service's id and a slot. */
 const taskId = fc.tuple(few, few).map((parts) => parts.join(""));
 const table = fc.constantFrom<TableName>("node", "service", "task");
+const status = fc.constantFrom(
+  { state: "READY" },
+  { state: "DOWN" },
+  { state: "UNKNOWN" },
+  { state: "UNKNOWN", message: outageMessages.awaited },
+);
 const change = fc.oneof(
-  fc.record({ nodeId: few, isUp: fc.boolean() }),
+  fc.record({ nodeId: few, status }),
   fc.record({ serviceId: few, replicas: fc.integer({ min: 0, max: 3 }) }),
   fc.record({ slot: few, of: few, on: few, isRunning: fc.boolean() }),
   fc.record({ table, removed: fc.oneof(few, taskId) }),
@@ -66,7 +78,7 @@ function put<T extends TableName>(harness: ComponentHarness, name: T, object: Ta
 
 function make(harness: ComponentHarness, one: Change): void {
   if ("nodeId" in one) {
-    put(harness, "node", aNode({ id: one.nodeId, status: { state: one.isUp ? "READY" : "DOWN" } }));
+    put(harness, "node", aNode({ id: one.nodeId, status: one.status }));
   } else if ("serviceId" in one) {
     const { replicas, serviceId: id } = one;
     const mode = replicas === 0 ? { global: {} } : { replicated: { replicas } };

@@ -1,5 +1,6 @@
 import type { CountTasksResponse, Service } from "@swarmkit/proto/types";
 import { countOwn, type TaskCounts } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { inForce } from "@swarmkit/spec/in-force";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
@@ -43,7 +44,8 @@ export class TaskCounter {
     if (event.table === "service") this.#counts.delete(event.object.id);
     else if (event.table === "task") this.#counts.delete(event.object.serviceId);
     else if (event.table === "node") {
-      if (event.kind === "update" && event.old.status.state === event.object.status.state) return;
+      const { isCounted } = judgeFitness(event.object);
+      if (event.kind === "update" && judgeFitness(event.old).isCounted === isCounted) return;
       for (const { serviceId } of view.find("task", { by: "node", nodeId: event.object.id })) {
         this.#counts.delete(serviceId);
       }
