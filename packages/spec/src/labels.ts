@@ -31,6 +31,8 @@ export const reportedLabels = {
   /** Only the process executor reports it. */
   executor: "swarmkit.ts.executor",
   pressure: "swarmkit.ts.pressure",
+  /** The resource limits that the engine accepts and then discards, separated by commas. */
+  discardedLimits: "swarmkit.ts.discarded-limits",
   /** "true" while Docker Engine does not respond. The rest of the description is then the last known one. */
   engineDown: "swarmkit.ts.engine-down",
   /** Followed by the kind of a fault that makes the node unfit. */
@@ -51,6 +53,9 @@ export const reportedLabels = {
   listenUsers: "swarmkit.ts.listen-users",
   floatingIp: "swarmkit.ts.floating-ip-report",
 } as const;
+
+/** An item of the label `discardedLimits`. */
+export type Limit = "cpu" | "memory" | "pids" | "swap" | "swappiness";
 
 /** Service labels that swarmctl, the Docker API and the leader write for their own use. */
 export const serviceMarkers = {

@@ -7,6 +7,7 @@ import { detectCrowdedClusters } from "./detect-clusters.ts";
 import { detectInterruptions } from "./detect-deployments.ts";
 import { detectFloatingIp } from "./detect-floating-ip.ts";
 import { detectExpiringKeys } from "./detect-keys.ts";
+import { detectDiscardedLimits } from "./detect-limits.ts";
 import { detectFailingReceivers } from "./detect-receivers.ts";
 import { detectRuns } from "./detect-releases.ts";
 import { detectService } from "./detect-service.ts";
@@ -92,6 +93,9 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
     "update-failed": "A failure has paused or rolled back the latest update.",
     "update-paused": "An update is waiting to be promoted or resumed.",
     "update-waiting": "An update cannot stop another replica, because too many are down.",
+  }),
+  row("service", detectDiscardedLimits, {
+    "limit-discarded": "A task runs without a resource limit that its host cannot enforce.",
   }),
   row("swarm", detectCrowdedClusters, {
     "cluster-on-one-host":

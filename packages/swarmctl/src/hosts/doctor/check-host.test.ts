@@ -37,6 +37,11 @@ const cases: readonly (readonly [Partial<HostFacts>, string, string])[] = [
     "configure the init system",
   ],
   [
+    readHostFacts(printFacts({ "engine-lacks": "MemoryLimit" })),
+    "kernel limits: memory limits have no effect",
+    "add cgroup_enable=memory",
+  ],
+  [
     { memoryBytes: 2 ** 28 },
     "installation limits: this host has only 256 MiB of memory",
     "add memory",

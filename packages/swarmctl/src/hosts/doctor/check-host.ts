@@ -40,6 +40,7 @@ export function checkHost(facts: HostFacts): readonly Finding[] {
     ...checkCertificate(facts),
     ...checkPorts(facts),
     ...checkKernel(facts),
+    ...checkLimits(facts),
     ...checkRsync(facts),
   ]);
 }
@@ -227,6 +228,22 @@ function checkRsync(facts: HostFacts): readonly Finding[] {
       remedy: installPackages(facts, ["rsync"]),
     },
   ];
+}
+
+function checkLimits({ lackingLimits = [], needsNoEngine }: HostFacts): readonly Finding[] {
+  const controllers = { CpuCfsQuota: "cpu", MemoryLimit: "memory", PidsLimit: "pids" };
+  return Object.entries(controllers)
+    .filter(([field]) => needsNoEngine !== true && lackingLimits.includes(field))
+    .map(([, name]) => ({
+      subject: "kernel",
+      weight: "limits",
+      what: `${name} limits have no effect on this host`,
+      why: `Docker Engine has no ${name} cgroup controller`,
+      remedy:
+        name === "memory"
+          ? "add cgroup_enable=memory to the kernel's command line (/boot/firmware/cmdline.txt on a Raspberry Pi), and reboot"
+          : `enable the ${name} controller in the kernel, and delegate it if the engine is rootless or in a container`,
+    }));
 }
 
 function checkKernel(facts: HostFacts): readonly Finding[] {

@@ -1,5 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { hostname, tmpdir, totalmem } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -15,9 +17,11 @@ interface RunOptions {
   readonly programs?: Readonly<Record<string, string>>;
   /** The host has no others. */
   readonly isBare?: boolean;
+  readonly engineSocket?: string;
 }
 
-function ask(shell: readonly string[], { programs = {}, isBare = false }: RunOptions): HostFacts {
+function ask(shell: readonly string[], options: RunOptions): HostFacts {
+  const { engineSocket, isBare = false, programs = {} } = options;
   const directory = mkdtempSync(join(tmpdir(), "host-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, body] of Object.entries(programs)) {
@@ -35,6 +39,7 @@ function ask(shell: readonly string[], { programs = {}, isBare = false }: RunOpt
       PATH: `${directory}:${process.env["PATH"]}`,
       LANG: "de_DE.UTF-8",
       DOCKER_HOST: "tcp://x",
+      engine_address: engineSocket,
     },
   });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
@@ -78,5 +83,21 @@ test.each(plainShells)("%s %s tolerates unexpected program output", (...shell) =
     freeBytes: 100 * 1024,
     addresses: [{ address: "10.0.0.1", interface: "eth0@if3" }],
     clockMs: undefined,
+  });
+});
+
+test.each([
+  ["28.5.1", ["MemoryLimit"]],
+  ["", []],
+])("an engine whose info has the version '%s' lacks the limits %j", async (version, lacking) => {
+  const engineSocket = join(tmpdir(), `facts-engine-${process.pid}.sock`);
+  const server = createServer().listen(engineSocket);
+  onTestFinished(() => server[Symbol.asyncDispose]());
+  await once(server, "listening");
+  const info = { ID: "", MemoryLimit: false, PidsLimit: true, ServerVersion: version };
+  const docker = `case $3 in version) echo 28.5.1;; info) echo '${JSON.stringify(info)}';; esac`;
+  expect(ask(["sh"], { engineSocket, programs: { docker } })).toMatchObject({
+    engineVersion: "28.5.1",
+    lackingLimits: lacking,
   });
 });

@@ -74,8 +74,15 @@ find_setting() {
   sed -n "s/[[:space:]]*\\$//; s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "\${2:-/etc/swarmkit/swarmd.conf}" | tail -n 1
 }
 
+# After an error, the docker command prints every field with its zero value.
+report_lacking_limits() {
+  grep '"ServerVersion":"[^"]' | tr ',' '\\n' |
+    sed -n -E 's/^"(MemoryLimit|CpuCfsQuota|PidsLimit)":false$/\\1/p' | report_lines engine-lacks
+}
+
 # A caller that is about to change the settings sets $engine_address, or $engine_settings to another file.
 report_engine() {
+  answer=
   socket=\${engine_address-$(find_setting engine-addr "$engine_settings")}
   socket=\${socket#unix://}
   [ -z "$socket" ] || report engine-socket "$socket"
@@ -85,11 +92,14 @@ report_engine() {
   elif [ ! -w "$socket" ]; then report engine forbidden
   elif has timeout && has docker; then
     report engine asked
-    bounded docker -H "unix://$socket" version --format '{{.Server.Version}}' | report_lines engine-answer
+    answer=$(bounded docker -H "unix://$socket" version --format '{{.Server.Version}}') &&
+      bounded docker -H "unix://$socket" info --format '{{json .}}' | report_lacking_limits
   elif has curl; then
     report engine asked
-    curl -s -m ${timeoutSeconds} --unix-socket "$socket" http://engine/version | report_lines engine-answer
+    answer=$(curl -s -m ${timeoutSeconds} --unix-socket "$socket" http://engine/version) &&
+      curl -s -m ${timeoutSeconds} --unix-socket "$socket" http://engine/info | report_lacking_limits
   fi
+  printf %s "$answer" | report_lines engine-answer
 }
 
 report_swarmd() {

@@ -50,6 +50,8 @@ export interface HostFacts {
   /** The version of the running engine, or else of the installed one. */
   readonly engineVersion?: string | undefined;
   readonly engineAnswers?: boolean | undefined;
+  /** The fields of the engine's `/info` that name a limit which it cannot enforce. */
+  readonly lackingLimits?: readonly string[] | undefined;
   /** The socket that `engine-addr` names. Undefined if it is not set. */
   readonly engineSocket?: string | undefined;
   /** Whether the node uses an executor that does not need Docker Engine. */
@@ -110,6 +112,7 @@ export function readHostFacts(output: string): HostFacts {
     hasDpkg: toSwitch(all("dpkg")[0]),
     installer: all("installer")[0] || undefined,
     ...readEngine(all),
+    lackingLimits: all("engine-lacks"),
     engineSocket: all("engine-socket")[0] || undefined,
     ...readSwarmd(all),
     ...readDisk(all("disk").at(-1)),

@@ -14,6 +14,12 @@ export interface DockerInfo {
   /** Pairs of a name and a value. */
   readonly DriverStatus?: readonly (readonly string[])[] | null;
   readonly CgroupDriver?: string;
+  readonly CgroupVersion?: string;
+  /** Whether the kernel can enforce each limit. */
+  readonly MemoryLimit?: boolean;
+  readonly SwapLimit?: boolean;
+  readonly PidsLimit?: boolean;
+  readonly CpuCfsQuota?: boolean;
   readonly LiveRestoreEnabled?: boolean;
   /** Since API 1.46. */
   readonly Containerd?: { readonly Address?: string };

@@ -30,3 +30,14 @@ test("a node reports why it does not support overlay networks", () => {
   const { engine } = toDescription(info, [], { hasOverlays: false, hindrance });
   expect(engine?.labels).toEqual({ disk: "ssd", "swarmkit.ts.networks": hindrance });
 });
+
+test.each([
+  [{}, undefined],
+  [{ CgroupVersion: "2" }, "swappiness"],
+  [{ MemoryLimit: false }, "memory,swap,swappiness"],
+  [{ SwapLimit: false, PidsLimit: false, CpuCfsQuota: false }, "cpu,pids,swap"],
+])("an engine with %j discards the limits %s", (lacks, limits) => {
+  const all = { MemoryLimit: true, SwapLimit: true, PidsLimit: true, CpuCfsQuota: true };
+  const info = { Name: "box", Plugins: {}, ...all, ...lacks } as unknown as DockerInfo;
+  expect(toDescription(info, []).engine?.labels["swarmkit.ts.discarded-limits"]).toBe(limits);
+});

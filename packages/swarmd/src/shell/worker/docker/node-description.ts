@@ -1,6 +1,7 @@
 import type { EngineDescription, GenericResource, PluginDescription } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { type HostFault, withHostFaults } from "@swarmkit/spec/fitness";
+import { type Labels, type Limit, reportedLabels } from "@swarmkit/spec/labels";
 import {
   type NetworkProblems,
   type PathFault,
@@ -50,7 +51,7 @@ export function toDescription(
   });
   const engine = {
     engineVersion: info.ServerVersion,
-    labels: { ...Object.fromEntries(labels), ...configured.labels },
+    labels: { ...Object.fromEntries(labels), ...configured.labels, ...toLimitLabels(info) },
     plugins: toPlugins(info, plugins, configured.plugins, overlays.hasOverlays),
   };
   return {
@@ -63,6 +64,20 @@ export function toDescription(
     },
     engine: withOverlayFacts(engine, overlays),
   };
+}
+
+function toLimitLabels(info: DockerInfo): Labels {
+  const isEnforced: Readonly<Record<Limit, boolean | undefined>> = {
+    cpu: info.CpuCfsQuota,
+    memory: info.MemoryLimit,
+    pids: info.PidsLimit,
+    swap: info.MemoryLimit && info.SwapLimit,
+    swappiness: info.CgroupVersion !== "2" && info.MemoryLimit,
+  };
+  const discarded = Object.entries(isEnforced).flatMap(([limit, is]) =>
+    is === false ? limit : [],
+  );
+  return discarded.length === 0 ? {} : { [reportedLabels.discardedLimits]: discarded.join() };
 }
 
 export function withFeatures(
