@@ -72,6 +72,9 @@ export interface CronRecord {
   readonly setAt: number;
   /** The latest scheduled time that has been run or skipped. */
   readonly lastAt: number;
+  /** No time between these two has had a run. A clock that was ahead has jumped over them, and may return. */
+  readonly gapFrom: number;
+  readonly gapUntil: number;
   /** 0 if the schedule is invalid, which another manager implementation may have accepted. */
   readonly nextAt: number;
   /** The latest scheduled time that got no run, and the reason. */
@@ -85,6 +88,8 @@ export const newCron: CronRecord = {
   rules: 0,
   setAt: 0,
   lastAt: 0,
+  gapFrom: 0,
+  gapUntil: 0,
   nextAt: 0,
   skippedAt: 0,
   skipReason: "",

@@ -190,6 +190,32 @@ test("a clock that goes back repeats nothing, unless it was wrong by more than a
   expect(describeRuns(world).at(-1)).toBe("00:30 running");
 });
 
+test("a job that was created while the clock was ahead runs at the corrected times", () => {
+  const world = aCronWorld({ cron: "0 12 * * *" });
+  const jump = withSettableClock(world);
+  jump(2 * hourMs);
+  world.setPolicies({ cron: "*/10 * * * *" });
+  jump(-2 * hourMs);
+  world.harness.advance(10 * minuteMs);
+  expect(describeRuns(world)).toEqual(["00:10 running"]);
+});
+
+test("a corrected clock runs the times that it had jumped over, and no time twice", () => {
+  const world = aCronWorld({ "cron-overlap": "allow" });
+  const jump = withSettableClock(world);
+  const times = () => world.runs().map(({ plannedAt }) => timeOf(plannedAt));
+  world.harness.advance(10 * minuteMs);
+  jump(30 * minuteMs);
+  world.harness.advance(10 * minuteMs);
+  expect(times()).toEqual(["00:10", "00:40", "00:50"]);
+  jump(-45 * minuteMs);
+  world.harness.advance(15 * minuteMs);
+  expect(times().sort()).toEqual(["00:10", "00:20", "00:40", "00:50"]);
+  jump(-15 * minuteMs);
+  world.harness.advance(55 * minuteMs);
+  expect(times().sort()).toEqual(["00:10", "00:20", "00:30", "00:40", "00:50", "01:00"]);
+});
+
 test("a changed schedule counts from the change, and other changes keep the next time", () => {
   const world = aCronWorld({ cron: "0 12 * * *" });
   world.harness.advance(90 * minuteMs);

@@ -25,6 +25,8 @@ import { finishRun, retireRun } from "./tend-runs.ts";
 
 /** A clock that goes back further than this was wrong before, and waiting for it would suspend the job. */
 const correctionMsMin: Millis = 24 * 3_600_000;
+/** A leader whose clock is only this far behind its predecessor's waits for the next time. */
+const skewMsMax: Millis = 5 * 60_000;
 const recoveryCheckMs: Millis = 5000;
 /** Increase this when an expression gets other times, so that the stored ones are computed again. */
 const rules = 1;
@@ -45,7 +47,7 @@ export function tendCron(moment: CronMoment, service: Service): Millis | undefin
     return undefined;
   }
   const old = findRecord(store, cronRecords, service.id) ?? newCron;
-  const record = followSchedule(old, service, moment);
+  const record = followClock(followSchedule(old, service, moment), wallNow);
   if (record !== old)
     store.update((transaction) => putRecord(transaction, cronRecords, service.id, record));
   if (record.nextAt === 0) return undefined;
@@ -67,9 +69,9 @@ export function skipRunsBeforeRestore(tx: WriteTransaction, now: Millis): void {
     const old = findRecord(tx, cronRecords, service.id) ?? newCron;
     const record = followSchedule(old, service, { now, wallNow: now });
     if (record.nextAt === 0 || record.nextAt > now) continue;
-    const lastAt = findLatestTime(record, record.nextAt, now);
+    const lastAt = Math.max(record.lastAt, findLatestTime(record, record.nextAt, now));
     const nextAt = findNextTime(record, lastAt) ?? 0;
-    const skipped = { ...record, lastAt, nextAt, skippedAt: lastAt, skipReason: why };
+    const skipped = { ...record, lastAt, gapUntil: 0, nextAt, skippedAt: lastAt, skipReason: why };
     putRecord(tx, cronRecords, service.id, skipped);
   }
 }
@@ -91,14 +93,42 @@ function followSchedule(
   const setAt = isSame ? old.setAt : Math.floor(wallNow - ageMs);
   const lastAt = isCorrected ? 0 : old.lastAt;
   const nextAt = findNextRun(service.spec, Math.max(setAt, lastAt)) ?? 0;
-  return { ...old, expression, zone, rules, setAt, lastAt, nextAt };
+  const gapUntil = Math.min(old.gapUntil, lastAt);
+  return { ...old, expression, zone, rules, setAt, lastAt, gapUntil, nextAt };
+}
+
+/** After the clock was set back, the job runs at the times that have had no run. */
+function followClock(record: CronRecord, wallNow: Millis): CronRecord {
+  if (record.nextAt === 0 || Math.max(record.setAt, record.lastAt) <= wallNow + skewMsMax)
+    return record;
+  const nextAt = findUnusedTime(record, wallNow);
+  return nextAt !== 0 && nextAt < record.nextAt ? { ...record, nextAt } : record;
+}
+
+/** Returns 0 if there is none. */
+function findUnusedTime(record: CronRecord, afterMs: Millis): Millis {
+  const { gapFrom, gapUntil, lastAt } = record;
+  const inGap = afterMs < gapUntil ? findNextTime(record, Math.max(afterMs, gapFrom)) : undefined;
+  if (inGap !== undefined && inGap < gapUntil) return inGap;
+  return findNextTime(record, Math.max(afterMs, lastAt)) ?? 0;
+}
+
+function markUsed(old: CronRecord, plannedAt: Millis): CronRecord {
+  if (plannedAt < old.gapUntil) return { ...old, gapFrom: plannedAt };
+  const hasJumped = plannedAt > old.nextAt || old.setAt > old.lastAt;
+  return {
+    ...old,
+    lastAt: plannedAt,
+    ...(hasJumped && { gapFrom: old.lastAt, gapUntil: plannedAt }),
+  };
 }
 
 function fire(moment: CronMoment, service: Service, old: CronRecord): Millis | undefined {
   const { ids, now, store, wallNow } = moment;
-  const following = findNextTime(old, old.nextAt) ?? 0;
+  const following = findUnusedTime(old, old.nextAt);
   const hasMissed = following !== 0 && following <= wallNow;
-  const plannedAt = hasMissed ? findLatestTime(old, following, wallNow) : old.nextAt;
+  const until = following < old.gapUntil ? Math.min(wallNow, old.gapUntil - 1) : wallNow;
+  const plannedAt = hasMissed ? findLatestTime(old, following, until) : old.nextAt;
   const isLate = wallNow - plannedAt > readPolicy(cronWindowPolicy, service.spec);
   const obstacle = isDrill(store)
     ? "this swarm is a drill"
@@ -106,9 +136,8 @@ function fire(moment: CronMoment, service: Service, old: CronRecord): Millis | u
   if (!obstacle && stopReplaced(moment, service)) return undefined;
   const skipReason = obstacle || findOverlap(store, service);
   const record = {
-    ...old,
-    lastAt: plannedAt,
-    nextAt: hasMissed ? (findNextTime(old, plannedAt) ?? 0) : following,
+    ...markUsed(old, plannedAt),
+    nextAt: hasMissed ? findUnusedTime(old, plannedAt) : following,
     ...(hasMissed && { skippedAt: old.nextAt, skipReason: "a later run was already due" }),
     ...(skipReason !== undefined && { skippedAt: plannedAt, skipReason }),
   };
