@@ -8,6 +8,13 @@ export function statusTime(task: Task): Millis {
   return timestamp === undefined ? 0 : fromTimestamp(timestamp);
 }
 
+const skewMsMax: Millis = 60_000;
+
+/** Whether the status was dated by a clock that was far ahead, so that no wait can count from it. */
+export function isDatedAhead(task: Task, now: Millis): boolean {
+  return statusTime(task) > now + skewMsMax;
+}
+
 /** Returns when the task was created, by the clock of the manager that created it. */
 export function creationTime(task: Task): Millis {
   const timestamp = task.meta.createdAt ?? task.status.timestamp;

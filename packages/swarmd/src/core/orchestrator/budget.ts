@@ -27,7 +27,7 @@ import { placeName } from "@swarmkit/spec/problems";
 import { nodeName, serviceName } from "@swarmkit/spec/text";
 import { earliest, type Millis } from "../lib/time.ts";
 import { newTask } from "../model/new-task.ts";
-import { compareByCreation, statusTime } from "../model/task-time.ts";
+import { compareByCreation, isDatedAhead, statusTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
 import { isTaskDirtyIn } from "./dirty-slots.ts";
 import { type Instance, instanceKey } from "./instance.ts";
@@ -254,6 +254,7 @@ function findProvenTime(
     .map((task) => {
       const hasMoved = (moveMarkerOf(task) ?? "pull-first") !== "pull-first";
       if (!isOnTrial && !hasMoved && countFailures(task, tasks) === 0) return 0;
+      if (isDatedAhead(task, now)) return 0;
       const isInDoubt = isOnTrial && isUnproved(view, task, proofMs, now);
       return Math.max(statusTime(task) + monitorMs, isInDoubt ? now + proofCheckMs : 0);
     });

@@ -2,6 +2,7 @@ import { unhealthyMessage } from "@swarmkit/spec/health";
 import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
+import { toTimestamp } from "../../lib/time.ts";
 import { findRecord, putRecord } from "../../records/records.ts";
 import { moveNextVolumes } from "./drain-volumes.ts";
 
@@ -48,6 +49,18 @@ test.each([
     return count;
   });
   expect(seen).toEqual(left);
+});
+
+test("a task that was dated by a clock far ahead does not hold back a drain", () => {
+  const world = new StatefulWorld(2);
+  world.deploy(4);
+  world.drain("node-1");
+  const appliedAt = toTimestamp(world.harness.now + 120 * minute);
+  for (const { id, status } of world.wanted())
+    world.harness.patch("task", id, { status: { ...status, appliedAt } });
+  world.changeLeader();
+  world.harness.advance(10 * second);
+  expect(countOn(world, "node-1")).toBe(0);
 });
 
 test("several nodes share a service's budget, until the deadline", () => {

@@ -11,7 +11,7 @@ import {
 } from "@swarmkit/spec/proof";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { withTaskLabels } from "../../model/task-markers.ts";
-import { statusTime } from "../../model/task-time.ts";
+import { isDatedAhead, statusTime } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { isRunning, takesTraffic } from "../task-health.ts";
@@ -70,8 +70,7 @@ export function isUnproved(
   if (proofMs === undefined || !isRunning(task)) return false;
   if (task.status.message === provedMessage || statesHealthCheck(task.spec)) return false;
   const overdueMs = now - statusTime(task) - proofMs;
-  // The second condition allows for an earlier leader whose clock was far ahead.
-  if (overdueMs >= silenceMsMax || statusTime(task) > now + silenceMsMax) return false;
+  if (overdueMs >= silenceMsMax || isDatedAhead(task, now)) return false;
   const node = view.get("node", task.nodeId);
   if (overdueMs < 0 || node?.status.state !== "READY") return true;
   return node.meta.updatedAt !== undefined && now < fromTimestamp(node.meta.updatedAt) + reportMs;
