@@ -27,6 +27,25 @@ export const systemClock: Clock = {
   setTimer: armTimer,
 };
 
+/** The swarm tolerates smaller differences between its nodes' clocks anyway. */
+const stepMsMin: Millis = 30_000;
+
+/** How far the time of day has been set forward (or back, if negative) since `clock` showed it. 0 for a small step. */
+export function measureStep(clock: Clock, wallNow: Millis): Millis {
+  const stepMs = Math.round(wallNow - clock.now());
+  return Math.abs(stepMs) < stepMsMin ? 0 : stepMs;
+}
+
+/** Returns a monotonic clock that starts at the present time of day. Its times cannot be compared with those of `clock`. */
+export function alignClock(clock: Clock, wallNow: Millis): Clock {
+  const stepMs = measureStep(clock, wallNow);
+  if (stepMs === 0) return clock;
+  return {
+    now: () => clock.now() + stepMs,
+    setTimer: (atMs, fire) => clock.setTimer(atMs - stepMs, fire),
+  };
+}
+
 function armTimer(atMs: Millis, fire: () => void): CancelTimer {
   let timer: NodeJS.Timeout;
   let turn: NodeJS.Immediate | undefined;

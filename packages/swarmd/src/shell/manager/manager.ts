@@ -9,10 +9,12 @@ import type { Commit } from "../../core/store/types.ts";
 import type { ManagerFacts } from "../base/metrics/meter.ts";
 import { chooseOwnAddress } from "../base/own-address.ts";
 import type { TreeRepository } from "../base/tree-repository.ts";
+import { readCertificateFacts } from "../identity/node-identity.ts";
 import { lostLogError } from "../identity/state-dir/raft-state.ts";
 import { ManagerApi } from "./api/manager-api.ts";
 import { assembleManager, type ManagerParts } from "./assemble-manager.ts";
 import { assembleServices } from "./assemble-services.ts";
+import { awaitClockStep } from "./await-clock-step.ts";
 import type { ManagerOptions, ManagerStart } from "./manager-options.ts";
 import type { RaftDriver } from "./raft/raft-driver.ts";
 import { Transport } from "./transport/transport.ts";
@@ -113,6 +115,23 @@ export class Manager {
     const shown = { remote: this.#address, control: flags.listenControlApi };
     log.info("this manager is serving requests", shown);
     return "serving";
+  }
+
+  /** Resolves with true once the time of day has been set, and a manager with a new clock can take over. */
+  async awaitClockStep(followsStep: boolean): Promise<boolean> {
+    const { clock, log, security } = this.#options;
+    const stepMs = await awaitClockStep({
+      clock,
+      wallNow: () => Date.now(),
+      view: () => this.#parts.store.view(),
+      certificate: () => readCertificateFacts(security.identity),
+      followsStep,
+      signal: this.#stopping.signal,
+    });
+    if (stepMs === undefined) return false;
+    log.warn("the system clock was set; restarting the manager to follow it", { stepMs });
+    await this.drain();
+    return true;
   }
 
   /** The API for users, available once the manager has started. */

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { IdSource } from "../../core/lib/ids.ts";
 import type { ClusterInit } from "../../core/model/new-cluster.ts";
-import { systemClock } from "../base/clock.ts";
+import { alignClock, systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import type { Meter } from "../base/metrics/meter.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
@@ -128,14 +128,14 @@ function createSupervisor(
 ): ManagerSupervisor {
   const { fatal, flags, gossip, ids, log, meter, paths, security } = options;
   const { route, renewer, storagePlugins, updates } = parts;
-  const clock = systemClock;
   const plugins = createPluginFinder(flags);
-  let clusterInit = options.clusterInit;
+  let { clusterInit } = options;
+  let { forceNewCluster } = flags;
   // By the time of a later promotion, the manager that admitted this node may be gone.
   let entrance = security.identity.role === "swarm-manager" ? options.entrance : undefined;
   return new ManagerSupervisor({
     security,
-    clock,
+    clock: systemClock,
     log,
     create: async (end) => {
       // Loaded on demand, so that a worker does not keep the manager's code in memory.
@@ -151,9 +151,9 @@ function createSupervisor(
         mayBeUninitialized,
         joinAddress,
         otherManagers: () => route.remotes(),
-        flags,
+        flags: { ...flags, forceNewCluster },
         paths,
-        clock,
+        clock: alignClock(systemClock, Date.now()),
         ids,
         prng,
         plugins,
@@ -173,6 +173,7 @@ function createSupervisor(
     },
     started: async () => {
       clusterInit = undefined;
+      forceNewCluster = false;
       entrance = undefined;
       options.executor.socketCreated?.(flags.listenControlApi);
       await unmarkJoining(paths);

@@ -27,6 +27,8 @@ let starts: (() => Promise<"serving" | "uninitialized">)[];
 let listen: Promise<void>;
 let expel: (why: Expulsion) => void;
 let isWanted: boolean;
+/** Returns whether the running manager follows an earlier step. */
+let stepClock: () => boolean;
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -54,6 +56,13 @@ function supervise(identity: typeof worker): void {
           listening();
           return await (starts.shift() ?? (() => Promise.resolve("serving" as const)))();
         },
+        awaitClockStep: (followsStep) =>
+          new Promise((resolve) => {
+            stepClock = () => {
+              resolve(true);
+              return followsStep;
+            };
+          }),
         members: () => [],
         stop: async () => {
           events.push(`stop ${name}`);
@@ -265,4 +274,13 @@ describe("shutdown", () => {
     security.replace(manager);
     expect(await happened()).toEqual([]);
   });
+});
+
+test("a step of the clock replaces the manager, and keeps its log", async () => {
+  supervise(manager);
+  await supervisor.start({ isPatient: false });
+  await happened();
+  expect(stepClock()).toBe(false);
+  expect(await happened()).toEqual(["stop manager 1", "start manager 2", "started"]);
+  expect(stepClock()).toBe(true);
 });

@@ -18,6 +18,8 @@ export const restartDelayMs: Millis = 5000;
 export interface SupervisedManager {
   /** Calls `listening` once the control socket accepts connections, which wait until the manager serves. */
   start(listening: () => void): Promise<"serving" | "uninitialized">;
+  /** Resolves with true if the manager must be replaced by one with a new clock, and with false when it stops. */
+  awaitClockStep(followsStep: boolean): Promise<boolean>;
   /** The Raft members, once the manager has started. */
   members(): readonly ClusterMember[];
   readonly openRepository: OpenRepository;
@@ -51,7 +53,7 @@ export type Expulsion =
   | "copied";
 
 /** Why a manager stopped. */
-type End = "stopped" | "demoted" | Expulsion;
+type End = "stopped" | "demoted" | "clock-set" | Expulsion;
 
 export class ManagerSupervisor {
   readonly #options: ManagerSupervisorOptions;
@@ -61,6 +63,7 @@ export class ManagerSupervisor {
   #manager: SupervisedManager | undefined;
   #isServing = false;
   #isStopped = false;
+  #hasSeenStep = false;
   #loop: Promise<void> = Promise.resolve();
 
   constructor(options: ManagerSupervisorOptions) {
@@ -171,12 +174,16 @@ export class ManagerSupervisor {
   /** Waits until the manager has to stop, and stops it. */
   async #follow({ manager, outcome, expelled }: StartedManager): Promise<End> {
     const { log, forget } = this.#options;
-    const failure = outcome.then(
-      () => new Promise<never>(() => undefined),
+    const interruption = outcome.then(
+      async () =>
+        (await manager.awaitClockStep(this.#hasSeenStep))
+          ? ("clock-set" as const)
+          : await new Promise<never>(() => undefined),
       (error: Error) => error,
     );
     const why =
-      (await this.#until(() => !this.#isManager(), Promise.race([expelled, failure]))) ?? "demoted";
+      (await this.#until(() => !this.#isManager(), Promise.race([expelled, interruption]))) ??
+      "demoted";
     this.#isServing = false;
     if (this.#isStopped) return "stopped";
     await manager.stop();
@@ -187,7 +194,9 @@ export class ManagerSupervisor {
       return this.#isStopped ? "stopped" : "demoted";
     }
     log.info("the manager on this node has stopped; the node keeps running", { why });
-    if (why !== "copied") await forget();
+    this.#hasSeenStep ||= why === "clock-set";
+    // After a step of the clock, the next manager continues with the same log.
+    if (why !== "copied" && (why !== "clock-set" || !this.#isManager())) await forget();
     return why;
   }
 

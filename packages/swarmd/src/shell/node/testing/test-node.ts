@@ -87,8 +87,8 @@ export class TestNode {
     return error instanceof SwarmdError ? `${error.message} [${error.code}]` : String(error);
   }
 
-  async untilLogged(text: string): Promise<void> {
-    while (!this.#messages.some((message) => message.includes(text))) {
+  async untilLogged(text: string, count = 1): Promise<void> {
+    while (this.#messages.filter((message) => message.includes(text)).length < count) {
       await once(this.#events, "message");
     }
   }
@@ -96,13 +96,15 @@ export class TestNode {
   /** Requires a manager. */
   async listNodes(): Promise<readonly Node[]> {
     const { ListNodes } = services.Control;
-    return (await this.#use((client) => client.call(ListNodes, {}, callOptions))).nodes;
+    return (await this.useClient((client) => client.call(ListNodes, {}, callOptions))).nodes;
   }
 
   /** Returns what a new node needs to join the swarm of this manager, which must be its only one. */
   async readJoinInfo(): Promise<{ readonly address: string; readonly tokens: JoinTokens }> {
     const { ListClusters } = services.Control;
-    const { clusters } = await this.#use((client) => client.call(ListClusters, {}, callOptions));
+    const { clusters } = await this.useClient((client) =>
+      client.call(ListClusters, {}, callOptions),
+    );
     const [status] = (await this.listNodes()).flatMap(({ managerStatus }) => managerStatus ?? []);
     const tokens = clusters[0]?.rootCa.joinTokens;
     if (status === undefined || tokens === undefined) throw new Error("there is no swarm");
@@ -113,7 +115,8 @@ export class TestNode {
   async createToken(role: "worker" | "manager"): Promise<string> {
     const { CreateJoinToken } = services.ExpiringTokens;
     const request = { role, ttl: { seconds: 600, nanos: 0 }, uses: 1, labels: {} };
-    return (await this.#use((client) => client.call(CreateJoinToken, request, callOptions))).token;
+    return (await this.useClient((client) => client.call(CreateJoinToken, request, callOptions)))
+      .token;
   }
 
   /** Promotes or demotes a node. Requires a manager. */
@@ -122,10 +125,13 @@ export class TestNode {
     if (node === undefined) throw new Error(`there is no node ${hostname}`);
     const { id: nodeId, meta, spec } = node;
     const request = { nodeId, nodeVersion: meta.version, spec: { ...spec, desiredRole } };
-    await this.#use((client) => client.call(services.Control.UpdateNode, request, callOptions));
+    await this.useClient((client) =>
+      client.call(services.Control.UpdateNode, request, callOptions),
+    );
   }
 
-  async #use<Value>(use: (client: RpcClient) => Promise<Value>): Promise<Value> {
+  /** Requires a manager. */
+  async useClient<Value>(use: (client: RpcClient) => Promise<Value>): Promise<Value> {
     const client = new RpcClient(this.#socket, { kind: "local" });
     try {
       return await use(client);

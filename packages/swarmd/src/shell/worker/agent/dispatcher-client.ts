@@ -4,9 +4,13 @@ import type {
   AssignmentsRequest,
   MessageName,
   MessageTypes,
+  Timestamp,
+  UpdateTaskStatusRequest,
 } from "@swarmkit/proto/types";
 import type { ManagerFailureCode } from "../../../core/agent/manager-failure.ts";
 import { toCompleteSet } from "../../../core/agent/task-list.ts";
+import { fromTimestamp, toTimestamp } from "../../../core/lib/time.ts";
+import { measureStep, systemClock } from "../../base/clock.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import { meaningOf } from "../../grpc/client/failure-meaning.ts";
 import { exchangeWindowBytes } from "../../grpc/exchange-traffic.ts";
@@ -54,7 +58,7 @@ export function dialDispatcher(
     assignments: (request, signal) =>
       translate(followAssignments(client, request, signal), rethrow),
     heartbeat: unary(Dispatcher.Heartbeat),
-    updateTaskStatus: unary(Dispatcher.UpdateTaskStatus),
+    updateTaskStatus: (request) => unary(Dispatcher.UpdateTaskStatus)(withTimesOfDay(request)),
     updateVolumeStatus: unary(Dispatcher.UpdateVolumeStatus),
     judgeLeftovers: unary(Leftovers.JudgeLeftovers, judgeTimeoutMs),
     announceShutdown: unary(services.VolumeCopies.AnnounceShutdown),
@@ -80,6 +84,24 @@ export function dialDispatcher(
       exchangeClient.retire();
     },
   };
+}
+
+/** Each new session sends all statuses again, and a later step of the clock must not change them. */
+const timesOfDay = new WeakMap<Timestamp, Timestamp>();
+
+/** The agent dates statuses by its monotonic clock, because it measures deadlines from them. */
+function withTimesOfDay(request: UpdateTaskStatusRequest): UpdateTaskStatusRequest {
+  const stepMs = measureStep(systemClock, Date.now());
+  const updates = request.updates.map((update) => {
+    const { status } = update;
+    if (status?.timestamp === undefined) return update;
+    const own = status.timestamp;
+    const timestamp =
+      timesOfDay.get(own) ?? (stepMs === 0 ? own : toTimestamp(fromTimestamp(own) + stepMs));
+    timesOfDay.set(own, timestamp);
+    return { ...update, status: { ...status, timestamp } };
+  });
+  return { ...request, updates };
 }
 
 /** Falls back to the Tasks stream for Docker 1.12 managers, which lack Assignments (swarmkit agent/session.go). */
