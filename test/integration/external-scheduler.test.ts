@@ -1,5 +1,5 @@
-// Runs examples/external-scheduler with the commands of its manual page, on a machine outside a swarm of three managers
-// with real engines. The tests run in order.
+// Runs examples/external-scheduler with the commands of its manual page, in a swarm of three managers with default
+// settings and real engines. The tests run in order.
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { copyFileSync, globSync, readFileSync, writeFileSync } from "node:fs";
@@ -35,13 +35,13 @@ const nodesOf = async (service: string) => {
 const toEnvironment = () => ({
   PATH: [hosts.local.directory, dirname(process.execPath), process.env["PATH"]].join(":"),
   HOME: hosts.local.directory,
+  SWARM_SOCKET: hosts.local.manager.controlSocket,
   NODE_COMPILE_CACHE: toSwarmctlCommand([]).environment["NODE_COMPILE_CACHE"],
 });
 
 describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
-    const options = { managers: 3, flags: ["--listen-users", "0.0.0.0:4243"] };
-    hosts = await ContainerHosts.start("xs", ["host-1", "host-2", "host-3"], options);
+    hosts = await ContainerHosts.start("xs", ["host-1", "host-2", "host-3"], { managers: 3 });
     return () => hosts.destroy();
   });
   beforeAll(install);
@@ -78,7 +78,7 @@ describe.runIf(isPossible)(what, () => {
 });
 
 async function install(): Promise<void> {
-  const { directory, manager, nodes } = hosts.local;
+  const { directory, nodes } = hosts.local;
   for (const node of nodes) await node.waitUntilReady();
   for (const { socketPath } of hosts.engines.values())
     await ensureTestImage(socketPath, "swarmkit-test:declares", ["VOLUME /data"]);
@@ -86,8 +86,7 @@ async function install(): Promise<void> {
   writeFileSync(join(directory, "swarmctl"), wrapper, { mode: 0o755 });
   const file = "cheapest-nodes.ts";
   copyFileSync(join("examples/external-scheduler", file), join(directory, file));
-  const environment = { ...toEnvironment(), SWARM_SOCKET: manager.controlSocket };
-  await runOrThrow("sh", ["-ec", `cd; ${setup}`], { environment });
+  await runOrThrow("sh", ["-ec", `cd; ${setup}`], { environment: toEnvironment() });
 }
 
 async function createOnFirstHost(name: string, flags: string, tag = "latest"): Promise<void> {
@@ -99,9 +98,7 @@ async function createOnFirstHost(name: string, flags: string, tag = "latest"): P
 
 async function start(service: string) {
   const script = `cd; ${launch.replace(/web$/m, service)}`;
-  const [program = "", ...words] = [...(await hosts.launcherOutside()), "sh", "-c", script];
-  const child = spawn(program, words, { env: toEnvironment(), detached: true });
-  // swarmctl notes on stderr when it uses another manager, as it may while a link is limited.
+  const child = spawn("sh", ["-c", script], { env: toEnvironment(), detached: true });
   child.stderr.pipe(process.stderr);
   let output = "";
   child.stdout.on("data", (chunk) => {
