@@ -242,3 +242,15 @@ test("a drain waits for another service of the cluster, beyond the default deadl
   await world.wait(minute);
   expect(world.listTags()).toBe("- good-0 good-0");
 });
+
+test("a member that turns unhealthy during an update gets a minute to regain its quorum", async () => {
+  await start({ ...rabbit, deploy: () => ({ labels: member }) });
+  await ok(world.deploy("slow-90", "--detach"));
+  await world.wait(5000);
+  const survivor = world.listWanted().find(({ spec }) => spec.container.image === "app:good-0");
+  world.makeSick(survivor);
+  await world.wait(50_000);
+  expect(world.view.get("task", survivor.id).desiredState).toBe("RUNNING");
+  await world.wait(20_000);
+  expect(world.view.get("task", survivor.id).desiredState).toBe("SHUTDOWN");
+});

@@ -89,6 +89,12 @@ export class OutageWorld extends DeployWorld {
     if (!isOn) agent.loseAll();
   }
 
+  /** The task's health check fails from now on. */
+  makeSick({ id, nodeId }: Task): void {
+    this.#sick.add(id);
+    this.swarm.agents.get(nodeId)?.setError(id, "unhealthy container");
+  }
+
   /** The containers of the service that would answer a request. */
   listServing(name: string): readonly { isSound: boolean; kill: () => void }[] {
     return [...this.swarm.agents.values()].flatMap((agent) =>
@@ -182,10 +188,7 @@ export class OutageWorld extends DeployWorld {
         if (kind === "exit") {
           agent.setError(id, exitError);
           agent.exit(id, "FAILED");
-        } else if (kind === "sick") {
-          this.#sick.add(id);
-          agent.setError(id, "unhealthy container");
-        }
+        } else if (kind === "sick") this.makeSick(task);
       }
   }
 }

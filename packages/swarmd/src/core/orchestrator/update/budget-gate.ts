@@ -3,7 +3,10 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { BudgetWait } from "@swarmkit/spec/budget-wait";
 import { isClusterMember } from "@swarmkit/spec/clusters";
-import { fromTimestamp, type Millis } from "../../lib/time.ts";
+import { isUnhealthy } from "@swarmkit/spec/health";
+import { toMs } from "@swarmkit/spec/text";
+import { earliest, fromTimestamp, type Millis } from "../../lib/time.ts";
+import { statusTime } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { Budget } from "../budget.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
@@ -13,6 +16,9 @@ import { takesTraffic } from "../task-health.ts";
 import { isPlaced } from "./task-places.ts";
 import { stopsFirst, type UpdatePlan } from "./update-plan.ts";
 import type { Slot, UpdateSlots } from "./update-slots.ts";
+
+/** For a replaced member to start, and for its peers to regain their quorum. */
+const quorumMs: Millis = 60_000;
 
 interface World {
   readonly store: ReadView;
@@ -52,15 +58,22 @@ export class BudgetGate {
   *admit(world: World, isRecheck: boolean): Generator<Slot> {
     const { store, service, now } = world;
     // The search reads the whole queue, so it is not repeated for every slot of a large update.
+    let sparedUntil: Millis | undefined;
+    const isSpared = (slot: Slot): boolean => {
+      const until = findSparedUntil(world, slot);
+      sparedUntil = earliest([sparedUntil, until]);
+      return until !== undefined;
+    };
     if (isRecheck || !this.#hasSearched)
       for (const slot of this.#slots.listQueued())
-        if (listServing(store, slot).length === 0) yield slot;
-    this.#hasSearched = true;
+        if (listServing(store, slot).length === 0 && !isSpared(slot)) yield slot;
+    this.#hasSearched = sparedUntil === undefined;
     let budget: Budget | undefined;
     let refused: Task | undefined;
     const isStopFirst = stopsFirst(store, service, this.#plan);
     for (const slot of this.#slots.listQueued()) {
       if (!this.#hasRoom) break;
+      if (isSpared(slot)) continue;
       const cost = isStopFirst ? findCost(world, slot) : undefined;
       if (cost !== undefined) budget ??= new Budget(store, service, now);
       if (cost === undefined || budget?.take(cost)) yield slot;
@@ -71,7 +84,7 @@ export class BudgetGate {
       budget ??= new Budget(store, service, now);
       if (!budget.allowsStop(task)) refused ??= task;
     }
-    this.dueAt = refused && budget?.changesAt;
+    this.dueAt = earliest([sparedUntil, refused && budget?.changesAt]);
     this.wait = refused && budget?.explain(refused);
   }
 
@@ -104,6 +117,20 @@ export class BudgetGate {
 
 function listServing(view: ReadView, { instance }: Slot): readonly Task[] {
   return findInstanceTasks(view, instance).filter((task) => takesTraffic(view, task));
+}
+
+/**
+ * A member that has turned unhealthy during the update may only lack the peer that is being replaced, if another host has
+ * failed meanwhile. Replacing it too would leave no member with the old version, or with the data in memory.
+ */
+function findSparedUntil({ store, service, now }: World, { instance }: Slot): Millis | undefined {
+  if (!isClusterMember(service)) return undefined;
+  const task = findInstanceTasks(store, instance).find(
+    (it) => isWanted(it) && isUnhealthy(it.status),
+  );
+  const since = task === undefined ? 0 : statusTime(task);
+  const isNew = since >= toMs(service.updateStatus?.startedAt) && since <= now;
+  return isNew && now < since + quorumMs ? since + quorumMs : undefined;
 }
 
 /** Returns the task whose stop would take the replica down. A rollback often finds the restored version still serving. */
