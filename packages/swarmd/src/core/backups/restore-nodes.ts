@@ -3,6 +3,7 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type SlotHost, toCopyKey } from "@swarmkit/spec/backups";
+import { listMembers } from "@swarmkit/spec/clusters";
 import {
   type Binding,
   bindingsOf,
@@ -88,7 +89,11 @@ export class NodeChoice {
       checkSharers(this.#request, slot, node) ??
       check(node) ??
       succeed(this.join(slot, toHostName(node)));
-    if (restore.nodeId !== "") {
+    // A cluster's restore covers all members, and one node must not get those that still have a host.
+    const staysPut =
+      listMembers(view, service).length > 1 &&
+      ties.present.some((it) => it && check(it) === undefined);
+    if (restore.nodeId !== "" && !staysPut) {
       const wanted = view.get("node", restore.nodeId);
       if (wanted === undefined) return obstacle("the node for the data has left the swarm");
       const [missing] = listMissing(wanted);
