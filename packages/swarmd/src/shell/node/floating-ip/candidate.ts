@@ -161,10 +161,11 @@ export class Candidate {
     if (!isHolder) takeover?.cancel();
     if (instance === undefined) return undefined;
     const now = systemClock.now();
-    const isFit = this.#arbitration.verdict?.reason === "";
+    const { holder, reason } = this.#arbitration.verdict ?? {};
     if (isHolder && this.#keepalived.takeEvent("elected")) takeover?.schedule.lose();
-    if (isHolder && this.#keepalived.takeEvent("contested")) takeover?.schedule.contest();
-    if (isHolder && takeover?.schedule.isDue(plan, isFit, now)) void takeover.run(instance);
+    if (isHolder && (this.#keepalived.takeEvent("contested") || holder))
+      takeover?.schedule.contest();
+    if (isHolder && takeover?.schedule.isDue(plan, reason === "", now)) void takeover.run(instance);
     this.#keepalived.beat(process.uptime() * 1000);
     return instance.address === plan.address ? takeover?.schedule.failure : undefined;
   }
