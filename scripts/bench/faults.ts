@@ -9,6 +9,7 @@ import { ensureNewestEngine } from "../lib/debian/debian-engine.ts";
 import { hasProgramsFor, hostPrograms } from "../lib/debian/test-programs.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { removeNomadCgroups } from "./everyday/nomad-cluster.ts";
+import { measureAddress } from "./faults/floating-ip/measure.ts";
 import { measureSite } from "./faults/ha/measure.ts";
 import type { Programs } from "./faults/lab.ts";
 import type { FaultOptions } from "./faults/options.ts";
@@ -37,6 +38,7 @@ export async function measureFaults({
   const swarmd = join(copy.path, "swarmd.cjs");
   if (faults.rows.length > 0) await runMatrix(faults, swarmd, signal);
   if (faults.siteRows.length > 0) await measureSite(faults.siteRows, swarmd, signal);
+  if (faults.addressRows.length > 0) await measureAddress(faults.addressRows, swarmd, signal);
   if (faults.systemdRows.length > 0) await measureSystemd(faults.systemdRows, signal);
   return [];
 }

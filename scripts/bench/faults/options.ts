@@ -1,5 +1,6 @@
 // The command-line options of the fault matrix.
 import { falseAlarms } from "./false-alarms.ts";
+import { type AddressRow, addressRows } from "./floating-ip/rows.ts";
 import { type SiteRow, siteRows } from "./ha/rows.ts";
 import { type System, systems } from "./orchestrator.ts";
 import { rows } from "./rows.ts";
@@ -11,11 +12,13 @@ export interface FaultOptions {
   /** The rows of examples/ha, which share one swarm. */
   readonly siteRows: readonly SiteRow[];
   readonly systemdRows: readonly SystemdRow[];
+  readonly addressRows: readonly AddressRow[];
   readonly systems: readonly System[];
   readonly parallel: number;
 }
 
 const parallelDefault = 3;
+const optionalRows = [falseAlarms, ...siteRows, ...addressRows, ...systemdRows];
 
 export const faultFlags = {
   rows: { type: "string" },
@@ -27,7 +30,7 @@ export const faultFlags = {
 export const faultUsage: string = `Options of faults, which runs only if selected with --only:
   --rows A,B        the rows to run (default: those on the next line):
                     ${rows.map(({ name }) => name).join(", ")}
-                    ${[falseAlarms, ...siteRows, ...systemdRows].map(({ name }) => name).join(", ")}
+                    ${optionalRows.map(({ name }) => name).join(", ")}
   --systems A,B     the systems to run (default ${systems.join(",")})
   --hold SECONDS    how long each fault or overload lasts (default: set by the row)
   --parallel N      rows to run at the same time (default ${parallelDefault})
@@ -53,8 +56,7 @@ export function parseFaultOptions(
     throw new Error(`--${flag} ${text}: must be an integer from 1 to 99999`);
   };
   const holdSeconds = count("hold");
-  const selected =
-    select("rows", [...rows, falseAlarms, ...siteRows, ...systemdRows], ({ name }) => name) ?? rows;
+  const selected = select("rows", [...rows, ...optionalRows], ({ name }) => name) ?? rows;
   if (selected.includes(falseAlarms) && selected.length > 1)
     throw new Error(`--rows ${falseAlarms.name}: its load would distort other rows; run it alone`);
   const held = selected.map((row) =>
@@ -63,6 +65,7 @@ export function parseFaultOptions(
   return {
     rows: held.filter((row) => "inject" in row),
     siteRows: held.filter((row) => "run" in row),
+    addressRows: held.filter((row) => "afflict" in row),
     systemdRows: selected.filter((row) => "stop" in row),
     systems: select("systems", systems, String) ?? systems,
     parallel: count("parallel") ?? parallelDefault,
