@@ -67,7 +67,7 @@ export class EndpointMap {
   /** For each network, the value of the change counter at its latest change. */
   readonly #revisions = new Map<string, number>();
   #changeCount = 0;
-  /** By the ID of a path or a local task. */
+  /** By the ID of a path or a task. */
   readonly #avoided = new Map<string, Avoidance>();
   /** The VXLAN UDP port for networks that do not set their own. */
   dataPathPort: number = defaultPort;
@@ -155,7 +155,7 @@ export class EndpointMap {
     return overlayPort(this.#networks.get(networkId)?.options ?? {}, this.dataPathPort);
   }
 
-  /** Records what this node has seen of a path or a local task. Returns true if that is a change. */
+  /** Records what this node knows of a path or a task. Returns true if that is a change. */
   avoid(id: string, avoidance: Avoidance | undefined): boolean {
     if (this.#avoided.get(id) === avoidance) return false;
     if (avoidance === undefined) this.#avoided.delete(id);

@@ -186,9 +186,18 @@ export function encodeChallenge(challenge: Challenge, secret: string): Uint8Arra
  */
 export function encodeEcho(route: Challenge, pathId: string): Uint8Array {
   const text = [...pathId].map((letter) => letter.charCodeAt(0));
-  const header = [0, echoPorts.from, 0, echoPorts.to, 0, udpHeaderBytes + text.length, 0, 0];
-  const udp = Uint8Array.of(...header, ...text);
-  return encapsulate(route, route.network.address, protocols.udp, udp);
+  return encodeDatagram(route, route.network.address, Uint8Array.from(text));
+}
+
+/** Returns the VXLAN packet that carries a datagram to the DNS socket at `destination`, through the peer. */
+export function encodeDatagram(
+  route: Challenge,
+  destination: string,
+  data: Uint8Array,
+): Uint8Array {
+  const length = udpHeaderBytes + data.length;
+  const header = [0, echoPorts.from, 0, echoPorts.to, length >> 8, length & 0xff, 0, 0];
+  return encapsulate(route, destination, protocols.udp, Uint8Array.of(...header, ...data));
 }
 
 function encapsulate(
@@ -204,7 +213,8 @@ function encapsulate(
   view.setUint32(at.vxlanId, tunnel.vxlanId * 256);
   packet.set(hexBytes(peer.mac), at.toMac);
   packet.set(hexBytes(network.mac), at.fromMac);
-  packet.set([0x08, 0x00, 0x45, 0, 0, packet.length - at.ip], at.type);
+  const length = packet.length - at.ip;
+  packet.set([0x08, 0x00, 0x45, 0, length >> 8, length & 0xff], at.type);
   packet.set([64, protocol], at.ip + ttlOffset);
   packet.set(addressBytes(network.address), at.from);
   packet.set(addressBytes(destination), at.to);

@@ -7,7 +7,11 @@ import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { findSmallerMtu, type PathLimits } from "../../../core/network/mtu-rules.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Path } from "../../../core/network/paths.ts";
-import { encodeEcho, removeSendersScript } from "../../../core/network/sender-rules.ts";
+import {
+  encodeDatagram,
+  encodeEcho,
+  removeSendersScript,
+} from "../../../core/network/sender-rules.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
@@ -160,6 +164,12 @@ export class KernelNetworks {
   sendEcho({ address, id, networkId }: Path): void {
     const route = this.find(networkId)?.routeTo(address);
     if (route) this.#senders.send(route, encodeEcho(route, id));
+  }
+
+  /** Sends a datagram to a peer's DNS socket. It bypasses the bridge, where a container could intercept it by spoofing ARP. */
+  sendToPeer(networkId: string, address: string, message: Uint8Array): void {
+    const route = this.find(networkId)?.routeTo(address);
+    if (route) this.#senders.send(route, encodeDatagram(route, address, message));
   }
 
   /** Checks whether a local task currently has no interface in its network. */

@@ -40,6 +40,8 @@ export class NameServers {
   readonly paths: PathQueries;
   /** Receives the reachability probes that peers have returned. Returns false for any other message. */
   onEcho: (pathId: string) => boolean = () => false;
+  /** Receives the peers' reports of dead tasks. Returns false for any other message. */
+  onReport: (message: Buffer) => boolean = () => false;
 
   constructor(options: NameServersOptions) {
     this.#options = options;
@@ -90,6 +92,7 @@ export class NameServers {
     socket.on("message", (message, from) => {
       if (from.address === own && this.onEcho(message.toString("latin1"))) return;
       if (isResponse(message)) {
+        if (this.onReport(message)) return;
         this.paths.hear(message, from);
         this.#options.heard(message, from);
         return;

@@ -1,16 +1,15 @@
 // This node's endpoint map and the three feeds that fill it: the manager's endpoint stream, the gossip of Docker Engine
 // nodes, and the node's own assignments.
-import type { Node, Task } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
-import { isUnhealthy } from "@swarmkit/spec/health";
+import type { EncryptionKey, Node, Task } from "@swarmkit/proto/types";
 import { chosenDataPathOf, defaultPort } from "@swarmkit/spec/overlay";
-import { EndpointMap, mayServe } from "../../../core/network/endpoint-map.ts";
+import { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { NetworkPlanner } from "../../../core/network/network-planner.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
 import type { EndpointSource } from "../executor/port.ts";
+import { DeadTaskReports, type DeadTaskReportsOptions } from "./dead-task-reports.ts";
 import { DrainReports } from "./drain-reports.ts";
 import { EndpointFeed } from "./endpoint-feed.ts";
 import { GossipFeed } from "./gossip-feed.ts";
@@ -20,6 +19,7 @@ export interface NodeEndpointsOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly gossip: SwarmGossip;
+  readonly send: DeadTaskReportsOptions["send"];
   /** Called when the map may have changed, but only once it is complete. */
   readonly changed: () => void;
   /** Called when a manager or a Docker Engine node provides endpoints. */
@@ -30,6 +30,7 @@ export interface NodeEndpointsOptions {
 
 export class NodeEndpoints {
   readonly map: EndpointMap = new EndpointMap();
+  readonly deadTasks: DeadTaskReports;
   readonly #options: NodeEndpointsOptions;
   readonly #planner = new NetworkPlanner();
   readonly #feed: EndpointFeed;
@@ -43,7 +44,7 @@ export class NodeEndpoints {
 
   constructor(options: NodeEndpointsOptions) {
     this.#options = options;
-    const { clock, gossip, log, served } = options;
+    const { clock, gossip, log, send, served } = options;
     const { map } = this;
     const loaded = (): void => {
       this.#isLoaded = true;
@@ -73,6 +74,7 @@ export class NodeEndpoints {
       met: served,
     });
     this.#drains = new DrainReports(log);
+    this.deadTasks = new DeadTaskReports({ clock, map, send, rerouted: () => this.refresh() });
   }
 
   get nodeId(): string {
@@ -94,33 +96,28 @@ export class NodeEndpoints {
     this.map.dataPathPort = node.VXLANUDPPort || defaultPort;
     this.map.chosenDataPath = chosenDataPathOf(node);
     this.#own.configure(node);
+    this.deadTasks.configure(node.id);
     this.refresh();
   }
 
   taskChanged(task: Task): void {
     this.#own.taskChanged(task);
-    // Without a leader, nothing else takes a dead task out of this node's balancers.
-    const isDead = isTerminal(task.status.state) || isUnhealthy(task.status);
-    const isRouted = this.map.endpointsOfTask(task.id).some(mayServe);
-    this.#avoid(task.id, isDead && isRouted);
+    this.deadTasks.taskChanged(task);
   }
 
   taskGone(taskId: string): void {
     this.#own.taskGone(taskId);
-    this.#avoid(taskId, false);
+    this.deadTasks.taskGone(taskId);
   }
 
-  /** Takes a local task out of this node's balancers and DNS answers, or puts it back. */
-  #avoid(taskId: string, isAvoided: boolean): void {
-    if (this.map.avoid(taskId, isAvoided ? "dead" : undefined)) this.refresh();
-  }
-
-  follow(source: EndpointSource): void {
+  follow(source: EndpointSource, keys: readonly EncryptionKey[]): void {
+    this.deadTasks.follow(keys);
     this.#drains.follow(source);
     this.#feed.follow(source);
   }
 
   sourceLost(): void {
+    this.deadTasks.follow(undefined);
     this.#drains.stop();
     this.#feed.stop();
   }
@@ -147,6 +144,7 @@ export class NodeEndpoints {
   }
 
   stop(): void {
+    this.deadTasks.stop();
     this.#feed.stop();
     this.#gossip.stop();
   }

@@ -93,6 +93,7 @@ export class OverlayNetworks implements HostNetworks {
       clock,
       log,
       gossip,
+      send: (...datagram) => this.#kernel.sendToPeer(...datagram),
       changed: () => this.#mapChanged(),
       served: () => this.#set({ isWanted: true }),
       enginesChanged: () => this.#describe(),
@@ -121,6 +122,7 @@ export class OverlayNetworks implements HostNetworks {
       changed: () => this.#describe(),
     });
     this.#dns.servers.onEcho = (pathId) => this.#dataPath.hear(pathId);
+    this.#dns.servers.onReport = (message) => this.#endpoints.deadTasks.hear(message);
     this.#meshTasks = new MeshTasks({
       log,
       problems: this.problems,
@@ -242,7 +244,7 @@ export class OverlayNetworks implements HostNetworks {
     if (this.#encryption.setKeys(keys)) this.#endpoints.refresh();
     this.#hasSession = true;
     this.attached.follow(source);
-    this.#endpoints.follow(source);
+    this.#endpoints.follow(source, keys);
     this.gateway.follow(source);
   }
 
