@@ -25,6 +25,7 @@ test("a network has a namespace, a tunnel, and routes to all remote endpoints", 
   const [plan] = planNetworks(aMapOf({ networks, endpoints, services: [aCarriedService()] }), "n1");
   expect(plan).toEqual({
     id: "x1",
+    subnets: ["10.0.1.0/24"],
     peers: [{ address: "10.0.1.3", host: "192.0.2.2", iface: "vx4097", mac: "02:42:0a:00:01:03" }],
     hostAddress: "",
     name: "back",
@@ -96,9 +97,11 @@ test("with IPv6, every endpoint has a second address", () => {
 
 test("engines allocate addresses for standalone containers from separate ranges", () => {
   const ranges = ["10.0.1.2/24", "10.0.1.3/24", "10.0.1.15/24", "10.0.1.2/29"].map((address) =>
-    chooseEngineRange({ address }),
+    chooseEngineRange({ address, subnets: [address] }),
   );
   expect(ranges).toEqual(["10.0.1.160/28", "10.0.1.176/28", "10.0.1.240/28", undefined]);
+  const subnets = ["10.0.1.0/24", "10.0.0.0/24"];
+  expect(chooseEngineRange({ address: "10.0.0.3/24", subnets })).toBe("10.0.1.176/28");
 });
 
 test("a network waits for the node's own endpoint on it", () => {

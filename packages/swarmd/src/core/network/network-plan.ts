@@ -60,6 +60,8 @@ export interface NetworkPlan {
   readonly namespace: string;
   /** The node's own address in the network, in CIDR notation. */
   readonly address: string;
+  /** The IPv4 subnets. They share the bridge, so each is on-link for the others. */
+  readonly subnets: readonly string[];
   /** False if tasks have only IPv6 addresses. */
   readonly hasVersion4: boolean;
   /** The node's own IPv6 address. Undefined if the network has no IPv6. */
@@ -131,6 +133,7 @@ export function planNetwork(
     name,
     namespace: namespaceOf(id),
     address: own.address,
+    subnets: network.subnets.map(({ subnet }) => subnet),
     hasVersion4: hasVersion4(options),
     version6Address: hasIpv6 ? toIpv6(own.address, network.version6Subnet) : undefined,
     mac: macOf(own.address),
@@ -171,6 +174,19 @@ export function withoutForeign(plan: NetworkPlan): NetworkPlan {
   return { ...plan, neighbors: neighbors.filter(isOurs), tunnels: tunnels.filter(isOurs) };
 }
 
+/** Returns the subnets for which an endpoint with this address needs a route. */
+export function otherSubnetsOf(
+  { subnets }: Pick<NetworkPlan, "subnets">,
+  address: string,
+): readonly string[] {
+  return subnets.filter((subnet) => !containsAddress(subnet, address));
+}
+
+export function containsAddress(subnet: string, address: string): boolean {
+  const [range, number] = [parseSubnet(subnet), parseIpv4(address)];
+  return range !== undefined && number !== undefined && isInSubnet(range, number);
+}
+
 /** The name is also short enough for an interface name. */
 export function namespaceOf(networkId: string): string {
   return `sk-${networkId.slice(0, 12)}`;
@@ -182,17 +198,20 @@ const prefixBitsMax = 28;
 
 /**
  * Chooses the range from which this node's engine allocates addresses for standalone containers, to make collisions
- * between nodes rare. Returns undefined for a small subnet, which is used whole.
+ * between nodes rare. It is part of the first subnet. Returns undefined for a small subnet, which is used whole.
  */
-export function chooseEngineRange({ address }: Pick<NetworkPlan, "address">): string | undefined {
-  const subnet = parseSubnet(address);
+export function chooseEngineRange({
+  address,
+  subnets: [first = ""],
+}: Pick<NetworkPlan, "address" | "subnets">): string | undefined {
+  const subnet = parseSubnet(first);
   const own = parseIpv4(address);
   if (subnet === undefined || own === undefined || subnet.prefixBits > prefixBitsMax) {
     return undefined;
   }
   const prefixBits = subnet.prefixBits + partBits;
   const half = 2 ** (partBits - 1);
-  const part = half + ((own - subnet.first) % half);
+  const part = half + (own % half);
   return formatSubnet(subnetAt(subnet.first + part * 2 ** (32 - prefixBits), prefixBits));
 }
 

@@ -17,6 +17,7 @@ const plan: NetworkPlan = {
   version6Address: undefined,
   mtu: 1450,
   address: "10.0.1.2/24",
+  subnets: ["10.0.1.0/24", "10.0.2.0/24"],
   mac: "02:42:0a:00:01:02",
   tunnels: [],
   neighbors: [],
@@ -63,6 +64,11 @@ test("a task's container gets its endpoint, even if the manager announces it sli
   const later = ports.create("two", "10.0.1.8/24");
   learn([{ ...plan, localAddresses: ["10.0.1.7", "10.0.1.8"] }]);
   expect(await later).toEqual({ mac: "02:42:0a:00:01:08" });
+});
+
+test("a task can be in another subnet than its node", async () => {
+  const { ports } = open([{ ...plan, localAddresses: ["10.0.2.7"] }]);
+  expect(await ports.create("one", "10.0.2.7/24")).toEqual({ mac: "02:42:0a:00:02:07" });
 });
 
 test("a manually started container is rejected, because its address may be in use", async () => {

@@ -1,9 +1,12 @@
 // Creates and removes the overlay network endpoints of containers at the engine's request.
-import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { isIpv6, toIpv4 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare, macOf } from "../../../core/network/addresses.ts";
-import type { NetworkPlan } from "../../../core/network/network-plan.ts";
+import {
+  containsAddress,
+  type NetworkPlan,
+  otherSubnetsOf,
+} from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import type { AttachedContainers, Attachment } from "./attached-containers.ts";
@@ -105,7 +108,8 @@ export class ContainerPorts implements NetworkPorts {
     await this.#options.dns.join(sandbox, endpoint, iface);
     this.#options.attached.joined(endpointId, name);
     // Queries to 127.0.0.11 are IPv4 in any network.
-    return { iface, isInternal, routes: hasVersion4 ? [] : [`${serverAddress}/32`] };
+    const routes = hasVersion4 ? otherSubnetsOf(namespace.plan, address) : [`${serverAddress}/32`];
+    return { iface, isInternal, routes };
   }
 
   /**
@@ -157,9 +161,7 @@ function toOwn({ version6Address = "" }: NetworkPlan, address: string): string {
   return isIpv6(address) ? (toIpv4(bare(address), version6Address) ?? "") : bare(address);
 }
 
-function holds({ address: own, version6Address = "" }: NetworkPlan, address: string): boolean {
+function holds({ subnets, version6Address = "" }: NetworkPlan, address: string): boolean {
   if (isIpv6(address)) return toIpv4(bare(address), version6Address) !== undefined;
-  const subnet = parseSubnet(address);
-  const number = parseIpv4(own);
-  return subnet !== undefined && number !== undefined && isInSubnet(subnet, number);
+  return subnets.some((subnet) => containsAddress(subnet, address));
 }

@@ -4,9 +4,10 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { encryptedPort } from "@swarmkit/spec/overlay";
+import { bare } from "../../../core/network/addresses.ts";
 import { tunnelInterface } from "../../../core/network/encryption.ts";
 import { addAddress, bridgeInterface } from "../../../core/network/kernel-network.ts";
-import { anySource, type NetworkPlan } from "../../../core/network/network-plan.ts";
+import { anySource, type NetworkPlan, otherSubnetsOf } from "../../../core/network/network-plan.ts";
 import {
   changeBridge,
   changeKnownSettings,
@@ -29,12 +30,12 @@ export interface AttachedPort {
 
 type WantedInterfaces = Pick<
   NetworkPlan,
-  "address" | "isIngress" | "mac" | "mtu" | "namespace" | "tunnels" | "version6Address"
+  "address" | "isIngress" | "mac" | "mtu" | "namespace" | "subnets" | "tunnels" | "version6Address"
 >;
 
 /** `present` lists the namespace's existing interfaces. */
 export async function setUpInterfaces(
-  { address, isIngress, mac, mtu, namespace, tunnels, version6Address }: WantedInterfaces,
+  { address, isIngress, mac, mtu, namespace, subnets, tunnels, version6Address }: WantedInterfaces,
   present: readonly ShownLink[],
 ): Promise<void> {
   const names = new Set(present.map(({ ifname }) => ifname));
@@ -57,6 +58,7 @@ export async function setUpInterfaces(
       `link set ${bridgeInterface} type bridge nf_call_iptables ${filtered}`,
       addAddress(address),
       ...tunnels.map(({ iface }) => `link set ${iface} mtu ${mtu} master ${bridgeInterface} up`),
+      ...joinSubnets({ address, subnets, tunnels }),
     ],
     { namespace },
   );
@@ -74,6 +76,24 @@ export async function setUpInterfaces(
     );
   }
   await attachPorts(present.filter(isLoose).map(toAttachedPort), { mtu, namespace });
+}
+
+/**
+ * Returns the `ip` commands that connect a network's subnets. A packet arrives through the tunnel of its destination's
+ * subnet. The bridge must not learn from that, or it would move even the sender's static entry to the wrong tunnel.
+ */
+function joinSubnets({
+  address,
+  subnets,
+  tunnels,
+}: Pick<NetworkPlan, "address" | "subnets" | "tunnels">): readonly string[] {
+  if (subnets.length < 2) return [];
+  return [
+    ...tunnels.map(({ iface }) => `link set ${iface} type bridge_slave learning off`),
+    ...otherSubnetsOf({ subnets }, address).map(
+      (subnet) => `route replace ${subnet} dev ${bridgeInterface} src ${bare(address)}`,
+    ),
+  ];
 }
 
 /**
