@@ -57,6 +57,8 @@ export interface HostsOptions {
   readonly routers?: Readonly<Record<string, string>>;
   /** Allows `GoEngine.crash`. */
   readonly restartsEngines?: boolean;
+  /** The host whose engine has its own mount namespace. Requires `restartsEngines`. */
+  readonly confined?: string;
   /** Runs instead of the installed engine. */
   readonly engine?: UnpackedEngine | undefined;
   /** Runs before a host boots for the first time. */
@@ -311,7 +313,15 @@ export class ContainerHosts {
       router === undefined ? undefined : await this.router(router),
     );
     const { files, restartsEngines: isRestarted, engine: unpacked, prepare } = this.#options;
-    const engine = new GoEngine({ name, place, files: files?.[name], isRestarted, unpacked });
+    const isConfined = name === this.#options.confined;
+    const engine = new GoEngine({
+      name,
+      place,
+      files: files?.[name],
+      isRestarted,
+      isConfined,
+      unpacked,
+    });
     this.engines.set(name, engine);
     await prepare?.(engine);
     await engine.start();

@@ -37,6 +37,8 @@ export interface GoEngineOptions {
   readonly files?: HostFiles | undefined;
   /** Makes PID 1 a shell that restarts dockerd, for `crash`. `pid` is then the shell's, and `stop` and `pause` do not work. */
   readonly isRestarted?: boolean | undefined;
+  /** With `isRestarted`, gives dockerd a mount namespace that the rest of the host does not share, as the snap does. */
+  readonly isConfined?: boolean | undefined;
   /** Runs instead of the installed engine. */
   readonly unpacked?: UnpackedEngine | undefined;
 }
@@ -57,6 +59,7 @@ export class GoEngine {
   readonly #launcher: readonly string[];
   readonly #unpacked: UnpackedEngine | undefined;
   readonly #isRestarted: boolean;
+  readonly #isConfined: boolean;
   readonly #directory: ReturnType<typeof makeTempDir>;
   #process: ChildProcess | undefined;
 
@@ -66,6 +69,7 @@ export class GoEngine {
     parent,
     files = {},
     isRestarted = false,
+    isConfined = false,
     unpacked,
   }: GoEngineOptions = {}) {
     engineCount += 1;
@@ -73,6 +77,7 @@ export class GoEngine {
     this.name = name;
     this.#unpacked = unpacked;
     this.#isRestarted = isRestarted;
+    this.#isConfined = isConfined;
     this.address = place?.address.replace(/:\d+$/, "") ?? "127.0.0.1";
     this.#launcher = place?.launcher ?? ["unshare", "--net", "--"];
     this.cgroup = `go-engine-${process.pid}-${engineCount}`;
@@ -302,6 +307,7 @@ export class GoEngine {
       ...["unshare", "--mount", "--propagation", "slave", "--uts"],
       // The engine is PID 1 in its namespace, so the kernel kills its containers when it exits.
       ...["--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", script, "sh", this.name],
+      ...(this.#isConfined ? ["unshare", "--mount", "--propagation", "slave"] : []),
       ...[program, "--host", `unix://${this.socketPath}`, "--pidfile", ""],
       ...["--data-root", `${root}/data`, "--exec-root", `${root}/exec`, "--bip", "172.31.9.1/24"],
       ...["--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", `/${this.cgroup}`],

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { printFacts } from "../../testing/fake-host.ts";
+import { factMark } from "../facts/facts-script.ts";
 import { type HostFacts, readHostFacts } from "../facts/host-facts.ts";
 import { checkHost } from "./check-host.ts";
 import { subjects } from "./finding.ts";
@@ -21,6 +22,20 @@ function installed(facts) {
 test("a healthy host has no findings, and one without facts only lacks swarmd", () => {
   expect(checkHost(well)).toEqual([]);
   expect(checkHost({}).map(({ what }) => what)).toEqual(["swarmd is not installed"]);
+});
+
+test("the snap is recognized, and is started instead of a second engine being installed", () => {
+  const listed = "Name Version Rev\ndocker 28.1.1+1 3265".split("\n");
+  const lines = ["engine missing", ...listed.map((line) => `engine-snap ${line}`)];
+  const { engineAnswers, engineVersion, isEngineSnap } = readHostFacts(
+    lines.map((line) => `${factMark}${line}\n`).join(""),
+  );
+  const snap = { ...well, engineAnswers, engineVersion, isEngineSnap };
+  expect(checkHost(snap)).toMatchObject([
+    { what: "Docker Engine is not responding", remedy: "snap start --enable docker" },
+    { weight: "limits", what: expect.stringContaining("is a snap") },
+  ]);
+  expect(checkHost({ ...snap, engineAnswers: true, engineSocket: "/run/other.sock" })).toEqual([]);
 });
 
 /** What differs from a host that is well, what is wrong with it, and what to do. */

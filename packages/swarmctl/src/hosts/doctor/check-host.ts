@@ -10,7 +10,7 @@ import {
   installPackages,
   installPrograms,
   setClock,
-  startUnit,
+  startEngine,
 } from "./host-commands.ts";
 
 export type { Finding, Subject } from "./finding.ts";
@@ -33,6 +33,7 @@ export function checkHost(facts: HostFacts): readonly Finding[] {
   return sortFindings([
     ...checkInstallation(facts),
     ...checkEngine(facts),
+    ...checkSnap(facts),
     ...checkSwarmd(facts),
     ...checkInstalledFiles(facts),
     ...checkRunningFiles(facts),
@@ -117,7 +118,7 @@ function checkEngine(facts: HostFacts): readonly Finding[] {
         weight: "blocks",
         what: isThere ? "Docker Engine is not responding" : "Docker Engine is not installed",
         why: `this node cannot run containers without it${isThere ? `; ${checkedSocket}` : ""}`,
-        remedy: isThere ? startUnit(facts, "docker") : installEngine(facts),
+        remedy: isThere ? startEngine(facts) : installEngine(facts),
       },
     ];
   }
@@ -132,6 +133,22 @@ function checkEngine(facts: HostFacts): readonly Finding[] {
       what: `Docker Engine is too old: ${engineVersion}`,
       why: `swarmd requires ${engineVersionMin.join(".")} or later`,
       remedy: installEngine(facts),
+    },
+  ];
+}
+
+/** The snap shares /dev/shm and /run with the host, so it finds the files that swarmd passes to containers. */
+function checkSnap({ engineSocket, isEngineSnap, needsNoEngine }: HostFacts): readonly Finding[] {
+  const usesOther = !/^(\/var)?\/run\/docker\.sock$/.test(engineSocket ?? "/run/docker.sock");
+  if (!isEngineSnap || needsNoEngine || usesOther) return [];
+  return [
+    {
+      subject: "engine",
+      weight: "limits",
+      what: "Docker Engine is a snap, which sees only part of this host's files",
+      why: "a bind mount from a path such as /opt, /srv or /tmp fails or gets another directory, and so does a cluster volume in /var/lib",
+      remedy:
+        "keep bind mounts and swarmd's state-dir under /home, /mnt or /media, or replace the snap: see https://docs.docker.com/engine/install/",
     },
   ];
 }

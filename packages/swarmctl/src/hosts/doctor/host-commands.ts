@@ -39,7 +39,15 @@ export function installPackages(facts: HostFacts, packages: readonly string[]): 
   return asRoot(facts, `${installer.words} ${names.join(" ")}`);
 }
 
+export function startEngine(facts: HostFacts): string {
+  return facts.isEngineSnap
+    ? asRoot(facts, "snap start --enable docker")
+    : startUnit(facts, "docker");
+}
+
+/** Installs or upgrades the engine. A package would be a second engine beside the snap. */
 export function installEngine(facts: HostFacts): string {
+  if (facts.isEngineSnap) return asRoot(facts, "snap refresh docker");
   const installer = installers.get(facts.installer ?? "");
   if (installer?.engine === undefined) {
     return "install Docker Engine: see https://docs.docker.com/engine/install/";

@@ -67,7 +67,7 @@ export const reportContainersScript: string = `engine=$(read_setting engine-addr
 engine=\${engine#unix://}
 engine=\${engine:-/var/run/docker.sock}
 if [ -S "$engine" ]; then
-  names=$(timeout 10 docker -H "unix://$engine" ps --filter label=com.docker.swarm.task --format '{{.Names}}' </dev/null) ||
+  names=$(PATH=$PATH:/snap/bin timeout 10 docker -H "unix://$engine" ps --filter label=com.docker.swarm.task --format '{{.Names}}' </dev/null) ||
     echo "${factMark}containers-unknown yes"
   for name in $names; do echo "${factMark}container $name"; done
 fi

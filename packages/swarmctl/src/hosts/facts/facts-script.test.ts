@@ -67,6 +67,15 @@ test.each(shells)("%s %s works without any external program", (...shell) => {
 /** Busybox takes its own programs before those in $PATH. */
 const plainShells = shells.filter(([program]) => program !== "busybox");
 
+test.each(plainShells)("%s %s finds the version of the snap", (...shell) => {
+  const snap = "echo 'Name Version Rev'; echo 'docker 28.1.1+1 3265'";
+  const programs = { snap, timeout: 'shift; "$@"' };
+  expect(ask(shell, { programs, isBare: true })).toMatchObject({
+    isEngineSnap: true,
+    engineVersion: "28.1.1+1",
+  });
+});
+
 test.each(plainShells)("%s %s tolerates unexpected program output", (...shell) => {
   const facts = ask(shell, {
     programs: {

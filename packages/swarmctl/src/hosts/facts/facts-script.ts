@@ -17,7 +17,7 @@ const timeoutSeconds = 8;
  * whole script is in functions, so that the programs it runs cannot consume the rest of it from stdin.
  */
 export const hostFactsScript: string = `LC_ALL=C
-PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin"
 export LC_ALL PATH
 unset DOCKER_HOST DOCKER_CONTEXT GREP_OPTIONS
 
@@ -88,6 +88,8 @@ report_engine() {
   [ -z "$socket" ] || report engine-socket "$socket"
   socket=\${socket:-/var/run/docker.sock}
   has dockerd && dockerd --version 2>/dev/null | report_lines engine-program
+  # The snap has the usual socket, and no dockerd in PATH.
+  has dockerd || ! has snap || bounded snap list docker | report_lines engine-snap
   if [ ! -S "$socket" ]; then report engine missing
   elif [ ! -w "$socket" ]; then report engine forbidden
   elif has timeout && has docker; then

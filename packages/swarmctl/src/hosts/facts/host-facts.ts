@@ -52,6 +52,8 @@ export interface HostFacts {
   readonly engineAnswers?: boolean | undefined;
   /** The fields of the engine's `/info` that name a limit which it cannot enforce. */
   readonly lackingLimits?: readonly string[] | undefined;
+  /** Whether the installed engine is the snap. */
+  readonly isEngineSnap?: boolean | undefined;
   /** The socket that `engine-addr` names. Undefined if it is not set. */
   readonly engineSocket?: string | undefined;
   /** Whether the node uses an executor that does not need Docker Engine. */
@@ -113,6 +115,7 @@ export function readHostFacts(output: string): HostFacts {
     installer: all("installer")[0] || undefined,
     ...readEngine(all),
     lackingLimits: all("engine-lacks"),
+    isEngineSnap: all("engine-snap").length > 0 || undefined,
     engineSocket: all("engine-socket")[0] || undefined,
     ...readSwarmd(all),
     ...readDisk(all("disk").at(-1)),
@@ -130,7 +133,7 @@ export function readHostFacts(output: string): HostFacts {
 }
 
 function readEngine(all: FindLines): Pick<HostFacts, "engineVersion" | "engineAnswers"> {
-  const installed = findVersion(all("engine-program")[0]);
+  const installed = findVersion(all("engine-program")[0] ?? all("engine-snap").at(-1));
   const told = all("engine")[0];
   if (told === undefined || told === "forbidden") return { engineVersion: installed };
   if (told === "missing") return { engineVersion: installed, engineAnswers: false };

@@ -6,6 +6,7 @@ import { text } from "node:stream/consumers";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { Millis } from "../../../core/lib/time.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { locateSandbox } from "../network/namespace-paths.ts";
 
 const connectTimeoutMs: Millis = 5000;
 const childTimeoutMs: Millis = 20_000;
@@ -40,7 +41,7 @@ export async function connectInside(
 ): Promise<Socket | string> {
   signal.throwIfAborted();
   const node = [process.execPath, "-e", program, String(port), ...hosts];
-  const child = spawn("nsenter", [`--net=${namespace}`, "--", ...node], {
+  const child = spawn("nsenter", [`--net=${locateSandbox(namespace)}`, "--", ...node], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
     timeout: childTimeoutMs,
   });

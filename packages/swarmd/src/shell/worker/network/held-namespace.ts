@@ -4,8 +4,8 @@ import { execFile } from "node:child_process";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { inspectSandbox } from "./dns/sandbox.ts";
 import { changeLinks, namespacesDirectory } from "./kernel-tools.ts";
+import { isNamespace } from "./namespace-paths.ts";
 import { listLinks, removeNamespace, type ShownLink } from "./namespaces.ts";
 
 export class HeldNamespace {
@@ -31,7 +31,7 @@ export class HeldNamespace {
       return links;
     } catch (error) {
       // The name may exist without a namespace behind it. A real one may have containers and sockets, so it stays.
-      if (inspectSandbox(path) === "visible") throw error;
+      if (isNamespace(path)) throw error;
       await removeNamespace(this.#name);
       return await this.#create(path);
     }

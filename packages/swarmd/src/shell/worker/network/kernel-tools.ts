@@ -8,6 +8,7 @@ import {
   type StaleFlows,
 } from "../../../core/network/stale-flows.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { locateSandbox } from "./namespace-paths.ts";
 import { ToolShell } from "./tool-shell.ts";
 
 const toolTimeoutMs: Millis = 30_000;
@@ -66,7 +67,7 @@ export async function changeRules(script: string, target: NamespaceOption = {}):
 
 /** Runs a shell script in the network namespace at a path. False when it exits with `notYetStatus`. */
 export async function runInside(path: string, script: string, input: string): Promise<boolean> {
-  const words = [`--net=${path}`, "--", "sh", "-ec", script];
+  const words = [`--net=${locateSandbox(path)}`, "--", "sh", "-ec", script];
   const { complaint, status } = await shell.run("nsenter", words, input);
   if (status === 0 || status === notYetStatus) return status === 0;
   throw new KernelError(complaint || `exit status ${status}`);

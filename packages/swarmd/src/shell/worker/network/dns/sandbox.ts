@@ -1,6 +1,6 @@
 // A container's network namespace, which the engine calls a sandbox and identifies by a path.
 
-import { existsSync, type FSWatcher, statfsSync, watch } from "node:fs";
+import { existsSync, type FSWatcher, watch } from "node:fs";
 import { basename, dirname } from "node:path";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Millis } from "../../../../core/lib/time.ts";
@@ -13,19 +13,13 @@ import {
 import type { Clock } from "../../../base/clock.ts";
 import { waitAtMost } from "../../../base/pause.ts";
 import { notYetStatus, runInside } from "../kernel-tools.ts";
-
-/** NSFS_MAGIC. */
-const namespaceFileSystem = 0x6e736673;
+import { isNamespace, locateSandbox } from "../namespace-paths.ts";
 
 /** `hidden`: the engine has created the path, but no namespace is mounted on it as far as swarmd can see. */
 export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
   // Check first, because this function is polled and exceptions are expensive.
   if (!existsSync(path)) return "absent";
-  try {
-    return statfsSync(path).type === namespaceFileSystem ? "visible" : "hidden";
-  } catch {
-    return "absent";
-  }
+  return isNamespace(locateSandbox(path)) ? "visible" : "hidden";
 }
 
 /** Waits until the engine creates the path. Returns early if inotify cannot watch its directory, so callers must poll next. */
