@@ -100,7 +100,7 @@ test("engines allocate addresses for standalone containers from separate ranges"
     chooseEngineRange({ address, subnets: [address] }),
   );
   expect(ranges).toEqual(["10.0.1.160/28", "10.0.1.176/28", "10.0.1.240/28", undefined]);
-  const subnets = ["10.0.1.0/24", "10.0.0.0/24"];
+  const subnets = ["10.0.0.0/24", "10.0.1.0/24"];
   expect(chooseEngineRange({ address: "10.0.0.3/24", subnets })).toBe("10.0.1.176/28");
 });
 

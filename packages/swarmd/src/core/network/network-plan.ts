@@ -198,13 +198,14 @@ const prefixBitsMax = 28;
 
 /**
  * Chooses the range from which this node's engine allocates addresses for standalone containers, to make collisions
- * between nodes rare. It is part of the first subnet. Returns undefined for a small subnet, which is used whole.
+ * between nodes rare. It is part of the last subnet, which managers fill last. Returns undefined for a small subnet,
+ * which is used whole.
  */
 export function chooseEngineRange({
   address,
-  subnets: [first = ""],
+  subnets,
 }: Pick<NetworkPlan, "address" | "subnets">): string | undefined {
-  const subnet = parseSubnet(first);
+  const subnet = parseSubnet(subnets.at(-1) ?? "");
   const own = parseIpv4(address);
   if (subnet === undefined || own === undefined || subnet.prefixBits > prefixBitsMax) {
     return undefined;

@@ -95,7 +95,12 @@ function poolsOf(
   // Before Docker 27, the engine has no pool of IPv6 subnets.
   if (network.name === gatewayIpv6Name && configs.length === 0)
     return [{ subnet: chooseIpv6Subnet(gatewayIpv6Name), range: "", gateway: "" }];
-  return lacksIpv4(network) ? configs.filter(({ subnet }) => isIpv6(subnet)) : configs;
+  if (!network.isOverlay) return configs;
+  const { ipv4 = [], ipv6 = [] } = Object.groupBy(configs, ({ subnet }) =>
+    isIpv6(subnet) ? "ipv6" : "ipv4",
+  );
+  // The engine gives a standalone container an address from its first subnet, which must not be one that managers have filled.
+  return lacksIpv4(network) ? ipv6 : [...ipv4.toReversed(), ...ipv6];
 }
 
 /** Builds a container's endpoint settings: its addresses and aliases in the network. */
