@@ -50,15 +50,29 @@ export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly 
   return findings;
 }
 
-/** swarmd's own iptables rule for VRRP overrides ufw, but not firewalld. */
+/** swarmd's own iptables rules for the floating IP override ufw, but not firewalld. */
 export function checkVrrp(facts: HostFacts): readonly Finding[] {
-  const { program, ruleSets, zone } = facts.firewall ?? {};
-  const isAllowed = ruleSets?.some((set) => isOpen(set, "/vrrp") || isOpen(set, "/112"));
-  if (program !== "firewalld" || isAllowed) return [];
-  const allow = `firewall-cmd --permanent${zone ? ` --zone=${zone}` : ""} --add-protocol=vrrp`;
-  const remedy = `${asRoot(facts, allow)} && ${asRoot(facts, "firewall-cmd --reload")}`;
-  const why = "this host claims the floating IP even while another node holds it";
-  return [{ subject: "ports", weight: "limits", what: "firewalld blocks VRRP", why, remedy }];
+  const { program, ruleSets = [], zone } = facts.firewall ?? {};
+  const allows = (...names: readonly string[]): boolean =>
+    ruleSets.some((set) => names.some((name) => isOpen(set, name)));
+  const vrrp = allows("/vrrp", "/112") ? [] : ["--add-protocol=vrrp"];
+  const missing = [...vrrp, ...(allows("791/udp") ? [] : ["--add-port=791/udp"])];
+  if (program !== "firewalld" || missing.length === 0) return [];
+  const permanent = `firewall-cmd --permanent${zone ? ` --zone=${zone}` : ""}`;
+  const remedy = [...missing.map((flag) => `${permanent} ${flag}`), "firewall-cmd --reload"]
+    .map((command) => asRoot(facts, command))
+    .join(" && ");
+  const [what, why] =
+    vrrp.length > 0
+      ? [
+          "firewalld blocks VRRP",
+          "this host claims the floating IP even while another node holds it",
+        ]
+      : [
+          "firewalld blocks the floating IP's heartbeats",
+          "a cut between two hosts can give the address two holders",
+        ];
+  return [{ subject: "ports", weight: "limits", what, why, remedy }];
 }
 
 /** Returns a command that opens ports such as `4242/tcp`, only to `sources`. */

@@ -134,6 +134,15 @@ test.each([
   ['rule protocol value="vrrp" accept', 0],
   ['rule family="ipv4" source address="10.0.0.0/24" accept', 0],
 ])("firewalld with %j has %i findings about VRRP, and ufw has none", (line, count) => {
-  expect(checkVrrp({ firewall: read({ firewalld: [...zone, line] }) })).toHaveLength(count);
+  expect(
+    checkVrrp({
+      firewall: read({ firewalld: [...zone, line, 'rule port port="791" protocol="udp" accept'] }),
+    }),
+  ).toHaveLength(count);
   expect(checkVrrp({ firewall: read({ ufw }) })).toEqual([]);
+});
+
+test("firewalld must also allow the floating IP's heartbeats", () => {
+  const [finding] = checkVrrp({ firewall: read({ firewalld: [...zone, "protocols: vrrp"] }) });
+  expect(finding.remedy).toMatch(/^(?!.*vrrp).*--add-port=791\/udp/);
 });
