@@ -163,6 +163,14 @@ test("the leader settles a cut where a firewall drops the heartbeats", () => {
   expect(world.hosts[0].verdict.problem).toContain("UDP port 791");
 });
 
+test("a standby that alone has lost its router reports that", () => {
+  const world = start(0);
+  world.network = { ...soundNetwork, answers: (host) => host !== 2 };
+  world.advance(6000);
+  const problems = world.hosts.map(({ verdict }) => verdict.problem);
+  expect(problems).toEqual(["", "", "its default router does not answer it"]);
+});
+
 test.each([2, 3])("an outage of the router moves nothing among %i hosts", (count) => {
   const world = start(0, count);
   const client = follow(world);

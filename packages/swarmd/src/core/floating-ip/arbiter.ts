@@ -9,6 +9,7 @@ import type { RouterState } from "./router-watch.ts";
 
 /** Less than a missing proxy or routing mesh, because peers that have just booted do not answer either. */
 const cutOffWeight = 4;
+const routerDefect = "its default router does not answer it";
 /** A repaired holder must hear of its successor before it announces the address, or its priority recovers. */
 const repairMs: Millis = 3000;
 /** VRRP settles a conflict sooner, if its packets pass. */
@@ -87,7 +88,8 @@ export class Arbiter {
       isQuiet: isInDoubt && now - this.#heldSince >= announceMs,
       asksArp,
       holder,
-      problem: this.#describeYield(isAlone),
+      // No other problem of the swarm shows a lost router.
+      problem: this.#describeYield(isAlone) || (defects.includes(routerDefect) ? routerDefect : ""),
       heartbeat: this.claims.toHeartbeat(own, now),
     };
   }
@@ -102,9 +104,7 @@ export class Arbiter {
       // Either end of a single path can be at fault.
       isAlone && silentNodes >= 2 ? "no other node answers it" : [],
       // The router itself may have failed.
-      router === "lost" && (isAlone || peers.some((it) => it.reachesRouter))
-        ? "its router does not answer it"
-        : [],
+      router === "lost" && (isAlone || peers.some((it) => it.reachesRouter)) ? routerDefect : [],
     ].flat();
     const isUncontested = peers.some((it) => it.isLinked) && !peers.some((it) => it.isHolder);
     const { at, names: before } = this.#defects;
