@@ -277,6 +277,7 @@ export class Agent {
         break;
       case "task-changed":
         this.#logState(effect.task);
+        if (this.#stops.noteRestart(effect.task)) queueMicrotask(() => this.describeAgain());
         this.#logs.taskChanged(effect.task);
         this.#options.executor.networks?.taskChanged(effect.task);
         break;

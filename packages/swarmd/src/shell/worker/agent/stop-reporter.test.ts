@@ -100,6 +100,8 @@ test.each([
   { what: "runs again", change: { status: { state: "RUNNING", message: "restarted" } }, ended: [] },
 ] as const)("ended tasks are $ended if the one without a container $what", async (row) => {
   reporter.resume(tasks);
+  await describeNode();
   tasks = [aTask({ ...running("dead"), ...row.change }), running("alive")];
+  expect(tasks.map((it) => reporter.noteRestart(it))).toEqual([row.what === "runs again", false]);
   expect(endedTaskIdsOf(await describeNode())).toEqual(row.ended);
 });

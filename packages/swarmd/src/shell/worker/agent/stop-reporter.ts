@@ -1,6 +1,6 @@
 // Tells the managers why swarmd stops and, after the next start, which tasks have ended in between.
 import type { NodeDescription, Task } from "@swarmkit/proto/types";
-import { isTerminal, mayBeRunning } from "@swarmkit/spec";
+import { mayBeRunning } from "@swarmkit/spec";
 import { type StopReason, withStopReport } from "@swarmkit/spec/fitness";
 import { writesLocalData } from "@swarmkit/spec/local-data-operations";
 import { drainMsMax, lingerMs } from "../../../core/agent/task-machine.ts";
@@ -78,14 +78,18 @@ export class StopReporter {
     this.#checking = waitAtMost(clock, checkMsMax, listing);
   }
 
+  /** Returns true, once, for an ended task that has been restarted in place, which outdates the description. */
+  noteRestart({ id, status }: Task): boolean {
+    return (
+      status.state === "RUNNING" && !isEqual(status, this.#ended.get(id)) && this.#ended.delete(id)
+    );
+  }
+
   /** Repeats the announcement too, because a stopping node that registers again would otherwise revoke it. */
   async complete(description: NodeDescription): Promise<NodeDescription> {
     await this.#checking;
-    // A task with another live status has been restarted in place.
-    const hasEnded = ({ desiredState, id, status }: Task): boolean =>
-      desiredState === "RUNNING" &&
-      this.#ended.has(id) &&
-      (isTerminal(status.state) || isEqual(status, this.#ended.get(id)));
+    const hasEnded = ({ desiredState, id }: Task): boolean =>
+      desiredState === "RUNNING" && this.#ended.has(id);
     const ended = this.#options.tasks().filter(hasEnded);
     return withStopReport(
       description,
