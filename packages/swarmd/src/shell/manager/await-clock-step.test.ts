@@ -1,3 +1,4 @@
+import { newRestore, restoreRecords } from "@swarmkit/spec/backups";
 import { drainRecords } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { putRecord } from "../../core/records/records.ts";
@@ -14,6 +15,8 @@ const draining = (harness) =>
   harness.change((tx) =>
     putRecord(tx, drainRecords, "a", { startedAt: 1, movesVolumes: false, unmoved: [] }),
   );
+const restoring = (harness) =>
+  harness.change((tx) => putRecord(tx, restoreRecords, "a", newRestore));
 const second = (harness) => harness.create("node", aNode({ id: "b" }));
 
 test.each([
@@ -22,6 +25,7 @@ test.each([
   ["a small step", { stepMs: 20_000 }, undefined],
   ["a step during an update", { stepMs: hourMs, change: updating }, 3600],
   ["a step during a drain", { stepMs: hourMs, change: draining }, 3600],
+  ["a step during a restore", { stepMs: hourMs, change: restoring }, 3600],
   ["a second step", { stepMs: hourMs, followsStep: true }, 600],
   ["a step past the certificate", { stepMs: 48 * hourMs, change: second }, undefined],
   ["a step before the certificate", { stepMs: -48 * hourMs, change: second }, undefined],

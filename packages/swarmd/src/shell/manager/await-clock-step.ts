@@ -1,6 +1,7 @@
 // A manager dates what it stores by the clock that also measures its deadlines, so that clock can never jump. When the
 // time of day is set, the manager starts again on a new clock, and its leases and sessions start again as under any new leader.
 import { isUpdateUnderWay } from "@swarmkit/spec";
+import { isRestoreActive, isRestoreWatched, restoreRecords } from "@swarmkit/spec/backups";
 import { drainRecords } from "@swarmkit/spec/local-data";
 import { runRecords } from "@swarmkit/spec/releases";
 import type { Millis } from "../../core/lib/time.ts";
@@ -48,6 +49,9 @@ function hasStoredDeadlines(view: ReadView): boolean {
   return (
     view.find("service", { by: "all" }).some(isUpdateUnderWay) ||
     listRecords(view, drainRecords).size > 0 ||
+    [...listRecords(view, restoreRecords).values()].some(
+      (it) => isRestoreActive(it) || isRestoreWatched(it),
+    ) ||
     [...listRecords(view, runRecords).values()].some(({ result }) => result === "running")
   );
 }
