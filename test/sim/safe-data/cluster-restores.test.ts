@@ -184,6 +184,7 @@ test("a cluster's restore puts only the members of a lost host on the chosen nod
   await world.ctl("backup run shop_mq");
   const listHosts = () => world.running().map(({ nodeId }) => world.hostOf(nodeId).name);
   const before = listHosts();
+  expect(await world.ctl("backup restore shop_mq --node h2", {}, 1)).toContain("down or drained");
   await world.do("power-off h3");
   await world.wait(60_000);
   await world.ctl("--accept-risk replace:shop_mq:cluster backup restore shop_mq --node h2");

@@ -3,7 +3,7 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type SlotHost, toCopyKey } from "@swarmkit/spec/backups";
-import { listMembers } from "@swarmkit/spec/clusters";
+import { listMembers, type Member } from "@swarmkit/spec/clusters";
 import {
   type Binding,
   bindingsOf,
@@ -90,9 +90,14 @@ export class NodeChoice {
       check(node) ??
       succeed(this.join(slot, toHostName(node)));
     // A cluster's restore covers all members, and one node must not get those that still have a host.
-    const staysPut =
-      listMembers(view, service).length > 1 &&
-      ties.present.some((it) => it && check(it) === undefined);
+    const members = restore.nodeId === "" ? [] : listMembers(view, service);
+    const staysPut = members.length > 1 && ties.present.some((it) => it && check(it) === undefined);
+    const mayNeedNode = ({ nodeId, service: { id } }: Member): boolean =>
+      isNodeInvalid(view.get("node", nodeId)) || (id !== service.id && nodeId === restore.nodeId);
+    if (staysPut && !members.some(mayNeedNode))
+      return obstacle(
+        "--node applies only to the members of a cluster whose node is down or drained; omit it, or drain the node that they must leave",
+      );
     if (restore.nodeId !== "" && !staysPut) {
       const wanted = view.get("node", restore.nodeId);
       if (wanted === undefined) return obstacle("the node for the data has left the swarm");
