@@ -65,6 +65,8 @@ test.each(hosts.flatMap((holder) => [true, false].map((passesArp) => ({ holder, 
       world.advance(3000);
       if (holders.length === 0) fail("no holder");
       if (holders.join() !== world.holders.join()) fail("the holders keep changing");
+      const stranded = clients.find(({ host }) => !holders.includes(host));
+      if (stranded && passesArp) fail(`a client was left with ${stranded.host}`);
       if (good.length === 0) continue;
       const linked = holders.filter(network.isLinked);
       if (linked.length !== 1 || !good.includes(linked[0])) fail(`held by ${holders}`);
@@ -183,14 +185,41 @@ test.each([2, 3])("an outage of the router moves nothing among %i hosts", (count
   expect(client.changes).toEqual([]);
 });
 
-test.each(listSeeds("1+2"))(
-  "an hour with 2% loss and a router that limits its answers moves nothing (seed %i)",
-  (seed) => {
-    const prng = createPrng(seed);
-    const world = start(seed % 3);
+test.each(listSeeds("1+2"))("an hour with 2% loss moves nothing (seed %i)", (seed) => {
+  const prng = createPrng(seed);
+  const world = start(seed % 3);
+  const client = follow(world);
+  world.network = { passes: () => prng() >= 0.02, answers: () => prng() >= 0.04 };
+  world.advance(3_600_000);
+  expect(client.changes).toEqual([]);
+});
+
+test.each([3, 8])(
+  "a router that shares two answers a second among %i hosts moves nothing",
+  (count) => {
+    const prng = createPrng(count);
+    const world = new VrrpWorld(count, 0);
+    let freeAt = 0;
+    // The jitter stands for the drift between the hosts' timers.
+    const answers = () => {
+      if (world.now < freeAt) return false;
+      freeAt = world.now + 400 + prng() * 200;
+      return true;
+    };
+    world.network = { ...soundNetwork, answers };
+    world.advance(4000);
     const client = follow(world);
-    world.network = { passes: () => prng() >= 0.02, answers: () => prng() >= 0.4 };
-    world.advance(3_600_000);
+    world.advance(1_200_000);
     expect(client.changes).toEqual([]);
   },
 );
+
+test("a cut between the only two hosts leaves the clients with the one that keeps the address", () => {
+  for (const holder of [0, 1]) {
+    const world = start(holder, 2);
+    const client = follow(world);
+    world.network = { ...soundNetwork, passes: (_from, _to, traffic) => traffic === "arp" };
+    world.advance(30_000);
+    expect(world.holders).toEqual([client.host]);
+  }
+});

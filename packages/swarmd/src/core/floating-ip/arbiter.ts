@@ -18,6 +18,7 @@ const conflictMs: Millis = 1500;
 const announceMs: Millis = 2000;
 /** Lets one holder notice that another has yielded. */
 const turnMs: Millis = 800;
+const steadyMs: Millis = 10_000;
 
 export interface ArbiterFacts {
   readonly source: string;
@@ -42,17 +43,21 @@ export interface Verdict extends Serving {
   readonly asksArp: boolean;
   /** The other candidate that claims to hold the address, if any. */
   readonly holder: string;
+  /** The same, or undefined while it has only just changed, as it does whenever the holder's swarmd restarts. */
+  readonly steadyHolder: string | undefined;
   readonly problem: string;
   readonly heartbeat: FloatingIpHeartbeat;
 }
 
 export class Arbiter {
   readonly claims: PeerClaims = new PeerClaims();
-  #heldSince: Millis = Infinity;
+  #announcesSince: Millis = Infinity;
   #defects: { readonly names: readonly string[]; readonly at: Millis } = { names: [], at: 0 };
   /** A holder that outranks this node, and that VRRP has not made it yield to. */
   #conflict: { readonly source: string; readonly since: Millis } | undefined;
   #aloneAt: Millis = -Infinity;
+  #holder: { readonly source: string; readonly since: Millis } = { source: "", since: 0 };
+  #hadRival = false;
   #isOverruled = false;
   #owner: { readonly mac: string; readonly since: Millis; readonly at: Millis } | undefined;
   #yieldsToOwner = false;
@@ -68,7 +73,8 @@ export class Arbiter {
     const { isHolder, router, silentNodes, source } = facts;
     const peers = this.claims.list(now);
     const holder = peers.find((it) => it.isHolder)?.source ?? "";
-    this.#heldSince = isHolder ? Math.min(this.#heldSince, now) : Infinity;
+    this.#announcesSince = isHolder ? Math.min(this.#announcesSince, now) : Infinity;
+    if (holder !== this.#holder.source) this.#holder = { source: holder, since: now };
     const isAlone = !peers.some((it) => it.isLinked) && (silentNodes > 0 || router === "lost");
     const defects = this.#listDefects(facts, peers, isAlone, now);
     const serving = withDefects(facts.serving, defects, cutOffWeight);
@@ -77,6 +83,10 @@ export class Arbiter {
     this.#isOverruled = holder === "" && (this.#isOverruled || (isHolder && facts.isOverruled));
     const asksArp = holder === "" && (isAlone || this.#isOverruled);
     if (!asksArp) this.#owner = undefined;
+    // Clients may have followed another holder, which has now yielded.
+    const hasRival = holder !== "" || this.#owner !== undefined;
+    if (this.#hadRival && !hasRival && isHolder) this.#announcesSince = now;
+    this.#hadRival = hasRival;
     const yieldsToPeer = this.#yieldsToPeer(own, peers, router, now);
     this.#yieldsToOwner = this.#mustYieldToOwner(facts);
     if (isAlone) this.#aloneAt = now;
@@ -85,9 +95,10 @@ export class Arbiter {
       ...serving,
       priority,
       abstains: yieldsToPeer || this.#yieldsToOwner,
-      isQuiet: isInDoubt && now - this.#heldSince >= announceMs,
+      isQuiet: isInDoubt && now - this.#announcesSince >= announceMs,
       asksArp,
       holder,
+      steadyHolder: now - this.#holder.since >= steadyMs ? holder : undefined,
       // No other problem of the swarm shows a lost router.
       problem: this.#describeYield(isAlone) || (defects.includes(routerDefect) ? routerDefect : ""),
       heartbeat: this.claims.toHeartbeat(own, now),
@@ -133,8 +144,11 @@ export class Arbiter {
   }
 
   /** Two holders find each other at the same time, so they take turns, and the one that reaches the router comes last. */
-  #mustYieldToOwner({ isHolder, peers, router, source }: ArbiterFacts): boolean {
+  #mustYieldToOwner({ isHolder, peers, router, silentNodes, source }: ArbiterFacts): boolean {
     if (this.#owner === undefined) return false;
+    // A switch may answer for a dead holder from its cache, until the survivor of two nodes has announced the address.
+    if (!isHolder && !this.#yieldsToOwner && silentNodes === 1 && router === "reached")
+      return false;
     if (!isHolder || this.#isOverruled || this.#yieldsToOwner) return true;
     const turn = peers.indexOf(source) + (router === "reached" ? peersMax : 0);
     return this.#owner.at - this.#owner.since >= turn * turnMs;

@@ -52,6 +52,7 @@ export class Candidate {
   readonly #arbitration: Arbitration;
   readonly #stopping = new AbortController();
   readonly #peers = new PeerList();
+  #reportedHolder = "";
   #loop: Promise<void> | undefined;
 
   constructor(options: CandidateOptions) {
@@ -178,7 +179,9 @@ export class Candidate {
     const won = this.#takeover?.schedule.isRouted === false ? "elected" : "holder";
     const role = instance?.address !== plan.address ? "none" : this.#isHolder() ? won : "standby";
     const peers = instance?.peers.join() ?? "";
-    const { holder = "", reason: unfit = "" } = (instance && this.#arbitration.verdict) ?? {};
+    const { steadyHolder, reason: unfit = "" } = (instance && this.#arbitration.verdict) ?? {};
+    const holder = instance ? (steadyHolder ?? this.#reportedHolder) : "";
+    this.#reportedHolder = holder;
     const address = instance || problem || plan.peers.includes(source) ? plan.address : "";
     const report: FloatingIpReport = { address, source, peers, role, problem, unfit, holder };
     const isRelevant = source !== "" || this.#options.orders().isManager || isKeepalivedInstalled();

@@ -1,4 +1,5 @@
 import { createSocket } from "node:dgram";
+import { networkInterfaces } from "node:os";
 import type { Link } from "../../../core/floating-ip/election.ts";
 import { systemClock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
@@ -28,7 +29,9 @@ export async function findOwner(
       await pause(systemClock, waitMs, signal);
       const words = ["neighbor", "show", "to", address, "dev", device];
       const [found] = await readKernel<{ readonly lladdr?: string }>("ip", words);
-      if (found?.lladdr !== undefined) return found.lladdr;
+      // A switch that answers from its cache can name this host.
+      const own = networkInterfaces()[device]?.[0]?.mac;
+      if (found?.lladdr !== undefined && found.lladdr !== own) return found.lladdr;
     }
     return undefined;
   } finally {
