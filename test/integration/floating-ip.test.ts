@@ -1,4 +1,5 @@
 // Tests the floating IP with real keepalived, on three hosts whose firewalls drop VRRP and the heartbeats. The tests run in order.
+import { hash } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
@@ -64,17 +65,12 @@ describe.runIf(isPossible)(what, () => {
     expect(await listHolders()).toBe("one");
   });
 
-  test("leaves drained nodes", async () => {
-    await ctl("node update --availability drain one");
-    await hosts.until("the handover", listHolders, /^(two|three)$/);
-    await ctl("node update --availability active one");
-    await returnToOne();
-  });
-
-  test("stays during a cut between two hosts, and leaves a deaf holder for good", async () => {
+  test("stays during a cut between two hosts, and leaves a deaf holder, and a drained one", async () => {
     const [one, , three] = names.map((name) => hosts.engine(name));
     await hosts.until("three candidates", () => ctl("status"), /100 on one\n.*none/s);
-    const abstains = () => hosts.runOn("three", "sh", "-c", "cat /run/swarmkit-vrrp-*/abstains");
+    // The hosts share /run with each other and with other labs.
+    const key = hash("sha256", hosts.local.nodes[2].stateDirectory).slice(0, 8);
+    const abstains = () => hosts.runOn("three", "cat", `/run/swarmkit-vrrp-${key}/abstains`);
     const join = await cutBetween(one, three);
     await hosts.until("the standby to abstain", abstains, /^1/);
     expect(await listHolders()).toBe("one");
@@ -86,7 +82,10 @@ describe.runIf(isPossible)(what, () => {
     await lift();
     await hosts.until("a healthy swarm", () => ctl("status"), /100 on \w+\n.*none/s);
     expect(await listHolders()).toBe(successor);
-    await returnToOne();
+    for (const name of ["two", "three"]) await ctl(`node update --availability drain ${name}`);
+    await hosts.until("the handover", listHolders, /^one$/);
+    for (const name of ["two", "three"]) await ctl(`node update --availability active ${name}`);
+    await hosts.until("the service", () => call(1), /^\d/);
   });
 
   test("stays while each swarmd restarts and a peer is removed", async () => {
@@ -122,11 +121,4 @@ async function withoutFailure(work: () => Promise<unknown>): Promise<void> {
     isDone = true;
   });
   await Promise.all([working, keepCalling()]);
-}
-
-async function returnToOne(): Promise<void> {
-  for (const name of ["two", "three"]) await ctl(`node update --availability drain ${name}`);
-  await hosts.until("the handover", listHolders, /^one$/);
-  for (const name of ["two", "three"]) await ctl(`node update --availability active ${name}`);
-  await hosts.until("the service", () => call(1), /^\d/);
 }
