@@ -37,8 +37,8 @@ export class LossMeter {
     return this.#meters.size >= 2 && this.#meters.values().every((it) => it.isLossy);
   }
 
-  isLossy(pathId: string): boolean {
-    return this.#meters.get(pathId)?.isLossy ?? false;
+  get lossyIds(): readonly string[] {
+    return [...this.#meters].flatMap(([id, { isLossy }]) => (isLossy ? id : []));
   }
 
   noteSent(pathId: string): void {

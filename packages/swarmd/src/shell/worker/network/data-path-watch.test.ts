@@ -224,9 +224,10 @@ test.each(listSeeds("1+2"))(
 );
 
 test("a peer that loses packets, or drops large ones, is reported, and this node is not", async () => {
-  const { after, host, watch } = start(["healthy", "healthy", "healthy"]);
+  const { after, backends, host, watch } = start(["healthy", "healthy", "healthy"]);
   Object.assign(host, { losses: [0.3], small: ["n1"] });
   expect(await after(65)).toEqual([]);
+  expect(backends()).toEqual(["n1", "n2"]);
   expect([...watch.pathFaults].map(([id, { kind }]) => `${id} ${kind}`).sort()).toEqual([
     "n0 lossy",
     "n1 large",

@@ -4,7 +4,7 @@ import type { HostFault } from "@swarmkit/spec/fitness";
 import type { PathFault } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
+import type { Avoidance, EndpointMap } from "../../../core/network/endpoint-map.ts";
 import { LossMeter, meteredPathsMax } from "../../../core/network/loss-meter.ts";
 import {
   chooseDataPath,
@@ -138,7 +138,9 @@ export class DataPathWatch {
 
   #reroute(): void {
     const { endpoints, log, rerouted } = this.#options;
-    const { avoided } = this.#reachability;
+    // Without a quorum, no leader withdraws the tasks of a node that loses packets.
+    const lossy = this.#loss.lossyIds.map((id): [string, Avoidance] => [id, "recovering"]);
+    const avoided = new Map([...lossy, ...this.#reachability.avoided]);
     const before = this.#avoidedIds;
     this.#avoidedIds = [...avoided.keys()];
     const changedIds = [...before, ...this.#avoidedIds].filter((id) =>
@@ -168,7 +170,7 @@ export class DataPathWatch {
   /** The silence of a node that is known to be down needs no report. */
   async #findPathFault(path: Path): Promise<PathFault["kind"] | undefined> {
     if (this.#reachability.isSilent(path)) return path.isLost ? undefined : "silent";
-    if (this.#loss.isLossy(path.id)) return "lossy";
+    if (this.#loss.lossyIds.includes(path.id)) return "lossy";
     return (await this.#options.probes.dropsLargePackets(path)) ? "large" : undefined;
   }
 
