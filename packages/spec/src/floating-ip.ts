@@ -12,6 +12,8 @@ export { floatingIpPolicy, isHostAddress };
 /** Node.js lists an address under its label, and swarmd takes no `sk-` interface for one of the host's own. */
 export const floatingIpLabel = "sk-float";
 
+export const unheardHolder = "none";
+
 export interface FloatingIpReport {
   /** Empty on a candidate that the leader has not chosen. */
   readonly address: string;
@@ -25,7 +27,7 @@ export interface FloatingIpReport {
   readonly problem: string;
   /** Why the node cannot serve clients. */
   readonly unfit: string;
-  /** The source of the other candidate whose heartbeats claim the address. */
+  /** The holder's source according to the heartbeats, or `unheardHolder`. Empty at first, and in earlier releases. */
   readonly holder: string;
 }
 

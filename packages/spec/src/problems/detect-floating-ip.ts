@@ -1,5 +1,12 @@
 import type { Node } from "@swarmkit/proto/types";
-import { findFloatingIp, hasAddress, listReports, type NodeReport } from "../floating-ip.ts";
+import { stopReasonOf } from "../fitness/index.ts";
+import {
+  findFloatingIp,
+  hasAddress,
+  listReports,
+  type NodeReport,
+  unheardHolder,
+} from "../floating-ip.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { advise, type Remedy } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
@@ -75,8 +82,25 @@ export function judgeFloatingIp(
       remedy,
     });
   }
+  const deaf = listDeaf(reports, holders);
+  if (deaf.length > 0) {
+    const why = `the holder's heartbeats do not reach ${nameNodes(deaf)}, so a cut between two hosts can give the address two holders`;
+    const remedy = "allow UDP port 791 between the nodes, in every firewall and security group";
+    return found("floating-ip-degraded", "is at risk", why, { remedy });
+  }
   if (live.length === 1 || hasStandby) return undefined;
   return found("floating-ip-degraded", "cannot fail over", obstacles, { remedy: candidateRemedy });
+}
+
+/** Returns the standbys that hear nothing of a holder that sends heartbeats. */
+function listDeaf(
+  reports: readonly NodeReport[],
+  holders: readonly NodeReport[],
+): readonly NodeReport[] {
+  const isSending = holders.some(
+    ({ holder, node }) => holder !== "" && node.status.state === "READY" && !stopReasonOf(node),
+  );
+  return isSending ? reports.filter(({ holder }) => holder === unheardHolder) : [];
 }
 
 function toRemedy({ node, problem }: NodeReport): Remedy {

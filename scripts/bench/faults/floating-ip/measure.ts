@@ -68,8 +68,7 @@ async function runRow(
   const startMs = Date.now();
   const lift = await afflict(hosts.engine(holder), [hosts.engine(first), hosts.engine(second)]);
   await pause(holdSeconds * 1000, undefined, { signal });
-  const node = hosts.local.nodes[names.indexOf(second)];
-  const status = node && (await hosts.local.ctlOn(node, "status")).stdout;
+  const status = await readStatus(hosts);
   await lift();
   await pause(watchMs, undefined, { signal });
   await untilHealthy(hosts);
@@ -89,8 +88,18 @@ async function runRow(
     toSeconds(failed.at(-1)?.atMs),
     `${failed.length} of ${calls.length}`,
     Math.max(0, ...resets.values().map(({ length }) => length)),
-    [...(status ?? "").matchAll(/^\s*(?:ERROR|WARNING)\W+(.*)/gim)].map((it) => it[1]).join("; "),
+    [...status.matchAll(/^\s*(?:ERROR|WARNING)\W+(.*)/gim)].map((it) => it[1]).join("; "),
   ];
+}
+
+/** Asks all managers, because any of them may be unable to answer. */
+function readStatus({ local }: ContainerHosts): Promise<string> {
+  const answers = local.nodes.map(async (node) => {
+    const { stdout } = await local.ctlOn(node, "--timeout", "5s", "status");
+    if (!stdout.includes("Floating IP")) throw new Error(stdout);
+    return stdout;
+  });
+  return Promise.any(answers).catch(() => "");
 }
 
 /** Returns the holder. */

@@ -1,4 +1,5 @@
 // The faults of the floating IP's holder. docs/benchmarks-faults.md describes each row.
+import { setTimeout as pause } from "node:timers/promises";
 import type { Lift } from "../../../lib/hosts/faults/fault.ts";
 import {
   cutBetween,
@@ -7,6 +8,7 @@ import {
   fillConntrack,
   losePackets,
 } from "../../../lib/hosts/faults/network-faults.ts";
+import { suspend } from "../../../lib/hosts/faults/process-faults.ts";
 import type { GoEngine } from "../../../lib/hosts/go-engine.ts";
 import { overloadMachine } from "../false-alarms.ts";
 
@@ -30,6 +32,21 @@ export const addressRows: readonly AddressRow[] = [
   },
   { name: "ip-mute", holdSeconds: 25, afflict: (holder) => cutOneWay(holder, "mute") },
   { name: "ip-cut", holdSeconds: 25, afflict: (holder, [other]) => cutBetween(holder, other) },
+  {
+    name: "ip-cut-frozen",
+    holdSeconds: 15,
+    afflict: async (holder, [other, third]) => {
+      const join = await cutBetween(holder, other);
+      await pause(5000);
+      const resume = await suspend(third, "agent");
+      return () => resume().then(join);
+    },
+  },
+  {
+    name: "ip-deaf-standby",
+    holdSeconds: 15,
+    afflict: (_, [, standby]) => cutOneWay(standby, "deaf", { cutsArp: true }),
+  },
   {
     name: "ip-router",
     holdSeconds: 15,

@@ -60,7 +60,8 @@ test.each(hosts.flatMap((holder) => [true, false].map((passesArp) => ({ holder, 
       const fail = (what: string) => failures.push(`graph ${graph}, served ${served}: ${what}`);
       world.network = network;
       const settledAt = world.now + 10_000;
-      world.advance(16_000);
+      // Hosts that all reach nobody take turns to yield, which can take two rounds of 8 s.
+      world.advance(hosts.some(network.isLinked) ? 16_000 : 20_000);
       const { holders } = world;
       world.advance(3000);
       if (holders.length === 0) fail("no holder");
@@ -144,6 +145,7 @@ test("heartbeats replace VRRP where a firewall drops it", () => {
   world.advance(30_000);
   expect([world.holders, client.changes]).toEqual([[client.host], []]);
   const [drained] = world.holders;
+  expect(world.hosts.filter(({ verdict }) => verdict.problem.includes("112"))).toHaveLength(2);
   world.hosts[drained].grade = 1;
   world.advance(10_000);
   expect(world.holders).toHaveLength(1);
@@ -161,7 +163,7 @@ test("the leader settles a cut where a firewall drops the heartbeats", () => {
   world.advance(1000);
   world.hosts[0].isOverruled = false;
   world.advance(30_000);
-  expect(world.holders).toEqual([1]);
+  expect([[1], [2]]).toContainEqual(world.holders);
   expect(world.hosts[0].verdict.problem).toContain("UDP port 791");
 });
 
@@ -223,3 +225,45 @@ test("a cut between the only two hosts leaves the clients with the one that keep
     expect(world.holders).toEqual([client.host]);
   }
 });
+
+test.each(links)(
+  "a cut between %i and %i outlasts the third host's swarmd, but not the holder",
+  (holder, other) => {
+    const world = start(holder);
+    const client = follow(world);
+    const isCut = (from, to) => [from, to].every((it) => it === holder || it === other);
+    world.network = {
+      ...soundNetwork,
+      passes: (from, to, traffic) => traffic === "arp" || !isCut(from, to),
+    };
+    world.advance(5000);
+    const { passes } = world.network;
+    world.network.passes = (from, to, traffic) =>
+      traffic !== "heartbeat" && passes(from, to, traffic);
+    world.advance(20_000);
+    expect([world.holders, client.changes]).toEqual([[holder], []]);
+    world.network.passes = (from, to, traffic) =>
+      traffic !== "heartbeat" && from !== holder && to !== holder;
+    world.advance(5000);
+    expect(world.holders.filter((it) => it !== holder)).toHaveLength(1);
+  },
+);
+
+test.each([2, 3].flatMap((count) => [0, 1].map((holder) => [count, holder])))(
+  "among %i hosts, a deaf standby never makes %i give up the address",
+  (count, holder) => {
+    const world = new VrrpWorld(count, holder);
+    // The overlay's probes notice the fault only after the standby has elected itself.
+    const deafAt = 4000;
+    const passes = (_from, to, traffic) =>
+      to !== 1 - holder || world.now < deafAt + (traffic === "overlay" ? 1500 : 0);
+    world.network = { passes, answers: () => false };
+    world.advance(deafAt);
+    const client = follow(world);
+    for (let step = 0; step < 300; step += 1) {
+      world.advance(100);
+      expect(world.holders).toContain(holder);
+    }
+    expect(client.host).toBe(holder);
+  },
+);

@@ -18,7 +18,10 @@ const conflictMs: Millis = 1500;
 const announceMs: Millis = 2000;
 /** Lets one holder notice that another has yielded. */
 const turnMs: Millis = 800;
-const steadyMs: Millis = 10_000;
+/** Longer than a restart of the holder's swarmd usually takes. */
+const unheardMs: Millis = 10_000;
+/** A holder that has only been heard of for this long is behind a cut, and not just failing. */
+const cutMs: Millis = 2000;
 
 export interface ArbiterFacts {
   readonly source: string;
@@ -43,8 +46,8 @@ export interface Verdict extends Serving {
   readonly asksArp: boolean;
   /** The other candidate that claims to hold the address, if any. */
   readonly holder: string;
-  /** The same, or undefined while it has only just changed, as it does whenever the holder's swarmd restarts. */
-  readonly steadyHolder: string | undefined;
+  /** Whether no holder has been heard of for a while. */
+  readonly isUnheard: boolean;
   readonly problem: string;
   readonly heartbeat: FloatingIpHeartbeat;
 }
@@ -56,9 +59,13 @@ export class Arbiter {
   /** A holder that outranks this node, and that VRRP has not made it yield to. */
   #conflict: { readonly source: string; readonly since: Millis } | undefined;
   #aloneAt: Millis = -Infinity;
-  #holder: { readonly source: string; readonly since: Millis } = { source: "", since: 0 };
+  #heardAt: Millis | undefined;
+  #cutSince: Millis = Infinity;
+  /** Whether others have confirmed this node's takeover. One that holds the address when swarmd starts has held it before. */
+  #isConfirmed = true;
   #hadRival = false;
-  #isOverruled = false;
+  /** The heartbeats name no holder, but there is reason to believe that another one lives. */
+  #suspectsHolder = false;
   #owner: { readonly mac: string; readonly since: Millis; readonly at: Millis } | undefined;
   #yieldsToOwner = false;
 
@@ -66,7 +73,7 @@ export class Arbiter {
   noteOwner(mac: string | undefined, now: Millis): void {
     this.#owner =
       mac === undefined ? undefined : { mac, since: this.#owner?.since ?? now, at: now };
-    this.#isOverruled &&= mac !== undefined;
+    this.#suspectsHolder &&= mac !== undefined;
   }
 
   decide(facts: ArbiterFacts, now: Millis): Verdict {
@@ -74,14 +81,14 @@ export class Arbiter {
     const peers = this.claims.list(now);
     const holder = peers.find((it) => it.isHolder)?.source ?? "";
     this.#announcesSince = isHolder ? Math.min(this.#announcesSince, now) : Infinity;
-    if (holder !== this.#holder.source) this.#holder = { source: holder, since: now };
+    if (holder !== "" || isHolder || this.#heardAt === undefined) this.#heardAt = now;
     const isAlone = !peers.some((it) => it.isLinked) && (silentNodes > 0 || router === "lost");
     const defects = this.#listDefects(facts, peers, isAlone, now);
     const serving = withDefects(facts.serving, defects, cutOffWeight);
-    const priority = toPriority(serving.grade, isHolder ? "holder" : facts.peers.indexOf(source));
+    const priority = toPriority(serving.grade, this.#rank(facts, peers, isAlone, now));
     const own = { source, priority, isHolder, reachesRouter: router === "reached" };
-    this.#isOverruled = holder === "" && (this.#isOverruled || (isHolder && facts.isOverruled));
-    const asksArp = holder === "" && (isAlone || this.#isOverruled);
+    this.#suspect(facts, peers, now);
+    const asksArp = holder === "" && (isAlone || this.#suspectsHolder);
     if (!asksArp) this.#owner = undefined;
     // Clients may have followed another holder, which has now yielded.
     const hasRival = holder !== "" || this.#owner !== undefined;
@@ -98,11 +105,32 @@ export class Arbiter {
       isQuiet: isInDoubt && now - this.#announcesSince >= announceMs,
       asksArp,
       holder,
-      steadyHolder: now - this.#holder.since >= steadyMs ? holder : undefined,
-      // No other problem of the swarm shows a lost router.
-      problem: this.#describeYield(isAlone) || (defects.includes(routerDefect) ? routerDefect : ""),
+      isUnheard: now - this.#heardAt >= unheardMs,
+      problem: this.#describeProblem(isAlone, defects, now),
       heartbeat: this.claims.toHeartbeat(own, now),
     };
+  }
+
+  /** A deaf standby elects itself too. With a holder's rank, it could make the real holder yield. */
+  #rank(
+    { isHolder, peers, source }: ArbiterFacts,
+    heard: readonly Peer[],
+    isAlone: boolean,
+    now: Millis,
+  ): number | "holder" {
+    const isAnswered =
+      heard.some((it) => it.isLinked) || (!isAlone && now - this.#announcesSince >= repairMs);
+    this.#isConfirmed = isHolder && (this.#isConfirmed || isAnswered);
+    return this.#isConfirmed ? "holder" : peers.indexOf(source);
+  }
+
+  /** The heartbeats across a cut end when a third swarmd stops, which says nothing about the holder. */
+  #suspect({ isHolder, isOverruled }: ArbiterFacts, peers: readonly Peer[], now: Millis): void {
+    const holder = peers.find((it) => it.isHolder);
+    const wasCut = now - this.#cutSince >= cutMs;
+    this.#cutSince = holder?.isLinked === false ? Math.min(this.#cutSince, now) : Infinity;
+    this.#suspectsHolder =
+      holder === undefined && (this.#suspectsHolder || (isHolder ? isOverruled : wasCut));
   }
 
   #listDefects(
@@ -149,12 +177,16 @@ export class Arbiter {
     // A switch may answer for a dead holder from its cache, until the survivor of two nodes has announced the address.
     if (!isHolder && !this.#yieldsToOwner && silentNodes === 1 && router === "reached")
       return false;
-    if (!isHolder || this.#isOverruled || this.#yieldsToOwner) return true;
+    if (!isHolder || this.#suspectsHolder || this.#yieldsToOwner) return true;
     const turn = peers.indexOf(source) + (router === "reached" ? peersMax : 0);
     return this.#owner.at - this.#owner.since >= turn * turnMs;
   }
 
-  #describeYield(isAlone: boolean): string {
+  /** No other problem of the swarm shows these. */
+  #describeProblem(isAlone: boolean, defects: readonly string[], now: Millis): string {
+    if (defects.includes(routerDefect)) return routerDefect;
+    if (now - (this.#conflict?.since ?? now) >= conflictMs)
+      return "VRRP does not pass between it and the holder (allow IP protocol 112, and then restart swarmd)";
     if (!this.#yieldsToOwner) return "";
     const why = isAlone
       ? "no other node answers it"

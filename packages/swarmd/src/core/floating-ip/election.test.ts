@@ -225,11 +225,12 @@ test("the remedy fits the cause", () => {
 });
 
 test("the leader overrules every holder but the one that has reported last", () => {
-  const holder = (number: number, index: number): Node => {
-    const node = reporting(number, { role: "holder" });
+  const holder = (number: number, index: number, heard = "192.0.2.9"): Node => {
+    const node = reporting(number, { role: "holder", holder: heard });
     return { ...node, meta: { ...node.meta, version: { index } } };
   };
   expect(plan([holder(1, 5), reporting(2, { role: "standby" })]).overruled).toEqual([]);
+  expect(plan([holder(1, 5, ""), holder(2, 9)]).overruled).toEqual(["192.0.2.2"]);
   expect(plan([holder(1, 5), holder(2, 9), holder(3, 7)]).overruled.toSorted()).toEqual([
     "192.0.2.1",
     "192.0.2.3",
@@ -254,4 +255,17 @@ test("a deaf second holder makes the takeover executable run every five seconds 
     schedule.end("", second * 1000);
   }
   expect([runs, schedule.isRouted]).toEqual([[0, 5, 10], true]);
+});
+
+test.each([
+  ["192.0.2.1", "none", "allow UDP port 791"],
+  ["192.0.2.1", "192.0.2.1", undefined],
+  ["192.0.2.1", "", undefined],
+  ["", "none", undefined],
+])("a holder that names %j, beside a standby that names %j, needs: %s", (own, heard, remedy) => {
+  const nodes = [
+    reporting(1, { role: "holder", holder: own }),
+    reporting(2, { role: "standby", holder: heard }),
+  ];
+  expect(judgeFloatingIp(address, nodes)?.reasons[0].remedy.slice(0, 18)).toBe(remedy);
 });

@@ -24,9 +24,11 @@ export function planFloatingIp(view: ReadView): FloatingIpPlan {
   const holderPeers = peers.filter((peer) =>
     holders.some((it) => it.peers.split(",").includes(peer)),
   );
-  // The holder that has reported last is certainly connected, and already has the clients' connections.
+  // The holder that has reported last is certainly connected, and already has the clients' connections. One of an
+  // earlier release, which names no holder, would ignore the ruling.
   const overruled = holders
     .toSorted((left, right) => right.node.meta.version.index - left.node.meta.version.index)
+    .toSorted((left, right) => Number(left.holder !== "") - Number(right.holder !== ""))
     .slice(1)
     .map(({ source }) => source);
   return { address, peers, holderPeers, hasGateway: findGateway(view) !== undefined, overruled };

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { networkInterfaces } from "node:os";
 import type { FloatingIpPlan } from "@swarmkit/proto/types";
-import { type FloatingIpReport, floatingIpLabel } from "@swarmkit/spec/floating-ip";
+import { type FloatingIpReport, floatingIpLabel, unheardHolder } from "@swarmkit/spec/floating-ip";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { Link, Serving } from "../../../core/floating-ip/election.ts";
 import {
@@ -179,8 +179,11 @@ export class Candidate {
     const won = this.#takeover?.schedule.isRouted === false ? "elected" : "holder";
     const role = instance?.address !== plan.address ? "none" : this.#isHolder() ? won : "standby";
     const peers = instance?.peers.join() ?? "";
-    const { steadyHolder, reason: unfit = "" } = (instance && this.#arbitration.verdict) ?? {};
-    const holder = instance ? (steadyHolder ?? this.#reportedHolder) : "";
+    const verdict = instance && this.#arbitration.verdict;
+    const { isUnheard, reason: unfit = "" } = verdict ?? {};
+    const last = this.#reportedHolder === source ? "" : this.#reportedHolder;
+    const heard = verdict?.holder || (isUnheard ? unheardHolder : last);
+    const holder = role === "none" ? "" : role === "standby" ? heard : source;
     this.#reportedHolder = holder;
     const address = instance || problem || plan.peers.includes(source) ? plan.address : "";
     const report: FloatingIpReport = { address, source, peers, role, problem, unfit, holder };
