@@ -28,6 +28,12 @@ const titles = [
   "Problems",
 ];
 
+/** A host has added the address. */
+interface Claim {
+  readonly atMs: number;
+  readonly host: string;
+}
+
 export async function measureAddress(
   rows: readonly AddressRow[],
   swarmd: string,
@@ -72,9 +78,10 @@ async function runRow(
   await lift();
   await pause(watchMs, undefined, { signal });
   await untilHealthy(hosts);
-  say(`faults: ${name}, with the address on ${holder}:\n${status}`);
   const toSeconds = (atMs: number | undefined): string =>
     atMs === undefined ? "-" : ((atMs - startMs) / 1000).toFixed(1);
+  const moves = claims.map(({ atMs, host }) => `, on ${host} after ${toSeconds(atMs)} s`);
+  say(`faults: ${name}: the address was on ${holder}${moves.join("")}\n${status}`);
   const calls = sightings.filter(({ atMs, kind }) => atMs >= startMs && kind !== "reset");
   const failed = calls.filter(({ kind }) => kind === "failed");
   const resets = Map.groupBy(
@@ -83,7 +90,7 @@ async function runRow(
   );
   return [
     name,
-    toSeconds(claims[0]),
+    toSeconds(claims[0]?.atMs),
     Math.max(0, claims.length - 1),
     toSeconds(failed.at(-1)?.atMs),
     `${failed.length} of ${calls.length}`,
@@ -114,11 +121,11 @@ async function untilHealthy(hosts: ContainerHosts): Promise<string> {
   return healthy.exec(status)?.[1] ?? "";
 }
 
-/** Starts the client. `claims` gets the times at which a host has added the address. */
+/** Starts the client. */
 async function observe(
   hosts: ContainerHosts,
   cleanup: AsyncDisposableStack,
-): Promise<{ readonly sightings: readonly Sighting[]; readonly claims: readonly number[] }> {
+): Promise<{ readonly sightings: readonly Sighting[]; readonly claims: readonly Claim[] }> {
   const follow = (
     [program = "", ...words]: readonly string[],
     take: (line: string) => void,
@@ -128,7 +135,7 @@ async function observe(
     createInterface(child.stdout).on("line", take);
   };
   const sightings: Sighting[] = [];
-  const claims: number[] = [];
+  const claims: Claim[] = [];
   const script = join(import.meta.dirname, "client-program.ts");
   follow([...(await hosts.launcherOutside()), process.execPath, script, address, port], (line) =>
     sightings.push(JSON.parse(line)),
@@ -136,7 +143,8 @@ async function observe(
   for (const name of names) {
     const target = String(hosts.engine(name).pid);
     follow(["nsenter", "--target", target, "--net", "ip", "-o", "monitor", "address"], (line) => {
-      if (line.includes(`${address}/`) && !line.startsWith("Deleted")) claims.push(Date.now());
+      if (line.includes(`${address}/`) && !line.startsWith("Deleted"))
+        claims.push({ atMs: Date.now(), host: name });
     });
   }
   return { sightings, claims };
