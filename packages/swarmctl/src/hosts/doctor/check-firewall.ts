@@ -72,7 +72,7 @@ export function checkVrrp(facts: HostFacts): readonly Finding[] {
           "firewalld blocks the floating IP's heartbeats",
           "a cut between two hosts can give the address two holders",
         ];
-  return [{ subject: "ports", weight: "limits", what, why, remedy }];
+  return [{ subject: "ports", weight: vrrp.length > 0 ? "limits" : "note", what, why, remedy }];
 }
 
 /** Returns a command that opens ports such as `4242/tcp`, only to `sources`. */

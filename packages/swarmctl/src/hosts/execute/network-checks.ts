@@ -131,7 +131,11 @@ function describeUnlistedFirewalls({ nodes, plan }: Omit<NetworkPlan, "swarm">):
 /** A new candidate that receives no VRRP would break a floating IP that works. */
 function findVrrpObstacles({ host, installsKeepalived, membership }: HostPlan): Obstacle[] {
   const isNew = installsKeepalived || (membership === "join" && !host.lacksKeepalived);
-  return isNew ? checkVrrp(host.facts).map((it) => ({ ...it, host: host.wanted.name })) : [];
+  return isNew
+    ? checkVrrp(host.facts)
+        .filter(({ weight }) => weight !== "note")
+        .map((it) => ({ ...it, host: host.wanted.name }))
+    : [];
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {
