@@ -216,13 +216,13 @@ test.each([3, 8])(
   },
 );
 
-test("a cut between the only two hosts leaves the clients with the one that keeps the address", () => {
+test("a cut between the only two hosts moves the clients once", () => {
   for (const holder of [0, 1]) {
     const world = start(holder, 2);
     const client = follow(world);
     world.network = { ...soundNetwork, passes: (_from, _to, traffic) => traffic === "arp" };
     world.advance(30_000);
-    expect(world.holders).toEqual([client.host]);
+    expect([world.holders, client.changes]).toEqual([[1 - holder], [1 - holder]]);
   }
 });
 

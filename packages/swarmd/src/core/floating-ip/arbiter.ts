@@ -171,14 +171,18 @@ export class Arbiter {
     );
   }
 
-  /** Two holders find each other at the same time, so they take turns, and the one that reaches the router comes last. */
+  /**
+   * Two holders find each other at the same time, so they take turns. Those that reach the router come last, and among
+   * them the new ones, to which the clients have already moved.
+   */
   #mustYieldToOwner({ isHolder, peers, router, silentNodes, source }: ArbiterFacts): boolean {
     if (this.#owner === undefined) return false;
     // A switch may answer for a dead holder from its cache, until the survivor of two nodes has announced the address.
     if (!isHolder && !this.#yieldsToOwner && silentNodes === 1 && router === "reached")
       return false;
     if (!isHolder || this.#suspectsHolder || this.#yieldsToOwner) return true;
-    const turn = peers.indexOf(source) + (router === "reached" ? peersMax : 0);
+    const rank = peers.indexOf(source);
+    const turn = router === "reached" ? peersMax + (this.#isConfirmed ? 0 : 1 + rank) : rank;
     return this.#owner.at - this.#owner.since >= turn * turnMs;
   }
 

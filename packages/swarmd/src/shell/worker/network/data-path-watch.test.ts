@@ -18,7 +18,7 @@ type PeerState = (typeof states)[number];
 
 function start(
   peers: PeerState[],
-  { hasRemoteManager = false, isIdle = false, own, seed = 1 } = {},
+  { hasRemoteManager = false, isIdle = false, own, seed = 1, downIds = [] } = {},
 ) {
   const prng = createPrng(seed);
   /** `losses` has the share of lost round trips for each peer, and `small` the peers that get no large packets. */
@@ -28,6 +28,8 @@ function start(
   const endpoints = [...peers.keys(), 9].map((n) =>
     aNodePlace(`n${n}`, `10.0.1.1${n}/24`, `192.0.2.1${n}`),
   );
+  for (const it of endpoints.filter(({ nodeId }) => downIds.includes(nodeId)))
+    it.state = "DRAINING";
   for (const n of isIdle ? [] : peers.keys())
     endpoints.push(aTaskPlace({ taskId: `t${n}`, nodeId: `n${n}`, address: `10.0.1.2${n}/24` }));
   if (own)
@@ -252,3 +254,12 @@ test("a nearly full conntrack table is a fault until it has clearly drained", as
   }
   expect(counts).toEqual([0, 1, 1, 0]);
 });
+
+test.each([[[]], [["n0"]]])(
+  "the only peer is silent whether or not it is down: %j",
+  async (downIds) => {
+    const { after, watch } = start(["dead"], { downIds });
+    await after(45);
+    expect([watch.silentNodes, watch.pathFaults.size]).toEqual([1, 1 - downIds.length]);
+  },
+);

@@ -97,7 +97,7 @@ export class DataPathWatch {
       const { paths } = this.#dataPath;
       this.#probe(paths);
       this.#cutPort = this.#isCut(this.#dataPath) ? this.#dataPath.port : undefined;
-      this.silentNodes = paths.every((it) => this.#reachability.isInDoubt(it)) ? paths.length : 0;
+      this.silentNodes = this.#countSilent(paths);
       this.#reroute();
       const before = this.faults;
       this.faults = this.#findFaults(paths);
@@ -109,6 +109,12 @@ export class DataPathWatch {
         signal,
       );
     }
+  }
+
+  /** Nodes that are down are not probed, but their silence must not end with the managers' verdict. */
+  #countSilent(paths: readonly Path[]): number {
+    if (paths.length === 0) return Number(this.#reported.some((it) => it.isLost));
+    return paths.every((it) => this.#reachability.isInDoubt(it)) ? paths.length : 0;
   }
 
   #probe(paths: readonly Path[]): void {
