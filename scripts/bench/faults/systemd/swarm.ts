@@ -65,7 +65,19 @@ export class SystemdSwarm {
 
   /** Waits until all managers are reachable, all replicas run and all requests succeed. Returns the tasks' IDs. */
   async untilWhole(): Promise<readonly string[]> {
-    const taskIds = await this.#api.until(
+    await this.#untilRunning();
+    const signal = this.#signal;
+    await pause(calmMs, undefined, { signal });
+    const isCalm = (): true | undefined =>
+      this.attempts.every((it) => !it.error || it.sentMs + it.tookMs < Date.now() - calmMs) ||
+      undefined;
+    await waitUntil(isCalm, { what: "every request to succeed", timeoutMs, signal });
+    // A rebooted host is ready a moment before it reports that its task has ended.
+    return await this.#untilRunning();
+  }
+
+  #untilRunning(): Promise<readonly string[]> {
+    return this.#api.until(
       "three reachable managers and three replicas",
       ({ nodes, tasks }) => {
         const ready = nodes.filter(
@@ -80,13 +92,6 @@ export class SystemdSwarm {
       },
       timeoutMs,
     );
-    const signal = this.#signal;
-    await pause(calmMs, undefined, { signal });
-    const isCalm = (): true | undefined =>
-      this.attempts.every((it) => !it.error || it.sentMs + it.tookMs < Date.now() - calmMs) ||
-      undefined;
-    await waitUntil(isCalm, { what: "every request to succeed", timeoutMs, signal });
-    return taskIds;
   }
 
   async #deploy(first: DebianHost): Promise<void> {
