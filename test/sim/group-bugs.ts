@@ -37,7 +37,7 @@ function plant(title: string, properties, [{ prototype }, method], patch): Plant
 }
 
 const ignoring = (word: string) => (explain, machine) =>
-  explain(machine)?.includes(word) ? undefined : explain(machine);
+  explain(machine)?.why.includes(word) ? undefined : explain(machine);
 
 function forget(store, phase: string): void {
   for (const [name, machine] of listRecords(store, machineRecords))

@@ -7,7 +7,7 @@ import { runSimulation } from "./simulation.ts";
 describe.each(plantedBugs)("when $title", (bug) => {
   test("a run detects the bug, and the same runs pass without it", () => {
     const found = withUndo([bug.surround, bug.spoil], () => search(bug));
-    expect(bug.breaks).toContain(found.invariant);
+    expect(bug.breaks, found.message).toContain(found.invariant);
     expect(found.message).toContain(`npm run sim -- --seed ${found.seed}`);
     withUndo([bug.surround], () => {
       for (let seed = 1; seed <= found.seed; seed += 1) {
