@@ -8,8 +8,8 @@ const isPossible = hasGoEngine("kept-identity.test.ts") && hasNetworkLabFor("kep
 const image = "swarmkit-test:latest";
 const names = ["one", "two", "three"];
 const common = "--no-resolve-image --network back --restart-delay 0s --update-monitor 1s";
-/** The pings make an outdated container announce its MAC address for as long as it runs. */
-const program = `ping -q -i 0.2 tasks.client & exec nc -ll -p 80 -e sh -c 'echo $TASK $(hostname) $(hostname -i)'`;
+/** The pings make an outdated container announce its MAC address to every host for as long as it runs. */
+const program = `for n in $(seq 2 10); do ping -q -i 0.2 $(hostname -i | cut -d. -f1-3).$n & done; exec nc -ll -p 80 -e sh -c 'echo $TASK $(hostname) $(hostname -i)'`;
 
 let hosts: ContainerHosts;
 const ctl = (line: string, ...more: string[]) => hosts.local.mustCtl(...line.split(" "), ...more);

@@ -58,7 +58,12 @@ export async function setUpInterfaces(
       `link set ${bridgeInterface} type bridge nf_call_iptables ${filtered}`,
       addAddress(address),
       ...tunnels.map(({ iface }) => `link set ${iface} mtu ${mtu} master ${bridgeInterface} up`),
-      ...joinSubnets({ address, subnets, tunnels }),
+      // Learning moves even a static entry: to the tunnel of another subnet, or from a local task to the tunnel when its
+      // predecessor on a returning node still sends from their kept address.
+      ...tunnels.map(({ iface }) => `link set ${iface} type bridge_slave learning off`),
+      ...(subnets.length < 2 ? [] : otherSubnetsOf({ subnets }, address)).map(
+        (subnet) => `route replace ${subnet} dev ${bridgeInterface} src ${bare(address)}`,
+      ),
     ],
     { namespace },
   );
@@ -76,24 +81,6 @@ export async function setUpInterfaces(
     );
   }
   await attachPorts(present.filter(isLoose).map(toAttachedPort), { mtu, namespace });
-}
-
-/**
- * Returns the `ip` commands that connect a network's subnets. A packet arrives through the tunnel of its destination's
- * subnet. The bridge must not learn from that, or it would move even the sender's static entry to the wrong tunnel.
- */
-function joinSubnets({
-  address,
-  subnets,
-  tunnels,
-}: Pick<NetworkPlan, "address" | "subnets" | "tunnels">): readonly string[] {
-  if (subnets.length < 2) return [];
-  return [
-    ...tunnels.map(({ iface }) => `link set ${iface} type bridge_slave learning off`),
-    ...otherSubnetsOf({ subnets }, address).map(
-      (subnet) => `route replace ${subnet} dev ${bridgeInterface} src ${bare(address)}`,
-    ),
-  ];
 }
 
 /**
