@@ -74,7 +74,7 @@ async function testConflict(): Promise<void> {
   const shop = ["--name", "shop", "--no-resolve-image", "--publish", "9000:80", ...on("two")];
   const { stderr } = await hosts.local.ctl("service", "create", ...shop, image);
   const warning =
-    /port 9000\/tcp does not reach shop on every node: in use by (node|MainThread) on one/;
+    /port 9000\/tcp does not reach shop on every node: in use by node-MainThread on one/;
   expect(stderr).toMatch(warning);
   expect(await callFrom("one", "127.0.0.1:9000", "who")).toBe("a program");
   expect(await callFrom("one", `${hosts.engine("two").address}:9000`, "who")).toMatch(
