@@ -3,7 +3,8 @@ import { dirname, join } from "node:path";
 import { readIfThere } from "../lib/base/read-if-there.ts";
 import type { Job } from "./jobs.ts";
 
-export const testLibrary: RegExp = /^(scripts\/lib|test\/(lib|integration\/networks))\//;
+export const testLibrary: RegExp =
+  /^(scripts\/(lib|debian-hosts)|test\/(lib|integration\/networks))\//;
 
 /**
  * Nothing imports a leaf, so its change affects only the jobs that read it: the documents, the test files and their
