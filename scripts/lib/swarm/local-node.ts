@@ -129,11 +129,15 @@ export class LocalNode {
 
   /** Replaces the running swarmd with the current or the given one, as the packages do. Does not wait until it is ready. */
   async upgrade(swarmd: string = currentSwarmd): Promise<void> {
-    const [program = "", ...words] = [...this.#launcher, currentSwarmd, "prepare-upgrade"];
-    await runOrThrow(program, words, { environment: swarmdEnvironment() });
+    await this.prepareUpgrade();
     await this.stop();
     this.#swarmd = swarmd;
     this.start();
+  }
+
+  async prepareUpgrade(): Promise<void> {
+    const [program = "", ...words] = [...this.#launcher, currentSwarmd, "prepare-upgrade"];
+    await runOrThrow(program, words, { environment: swarmdEnvironment() });
   }
 
   /** Suspends the process, to simulate heavy swapping or a VM migration. */

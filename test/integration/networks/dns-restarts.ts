@@ -30,9 +30,9 @@ const inTask = async (task: string, ...command: readonly string[]) => {
 };
 const digByTcp = async (name: string) =>
   (await inTask("app", "dig", "@127.0.0.11", "+tcp", "+short", name)).stdout.trim();
+const listSockets = () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntup");
 /** A kill reaches swarmd through its launcher, and a child process may still be opening the port. */
-const untilPortCloses = () =>
-  hosts.until("port 53 to close", () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"), /^$/);
+const untilPortCloses = () => hosts.until("port 53 to close", listSockets, /^$/);
 
 export function dnsRestartsSuite(): void {
   beforeAll(createServices);
@@ -47,6 +47,7 @@ export function dnsRestartsSuite(): void {
   });
 
   describe("across restarts of swarmd, a task", restartTests);
+  describe("during an upgrade, a task", upgradeTests);
   describe("a task whose queries are redirected", redirectTests);
   describe("a standalone container", standaloneTests);
 }
@@ -150,6 +151,36 @@ function restartTests(): void {
     await worker.waitFor("kill the orphan", () => (orphan.signalCode === null ? undefined : true));
     expect(await resolveAll()).toEqual(expected);
     await worker.waitUntilReady();
+  });
+}
+
+function upgradeTests(): void {
+  test("resolves all names before the new swarmd starts, which then dismisses the stand-in", async () => {
+    await worker.prepareUpgrade();
+    await worker.prepareUpgrade();
+    await worker.stop();
+    expect(await resolveAll()).toEqual(expected);
+    expect(await client.resolve(external)).toBe(upstream);
+    worker.start();
+    await worker.waitUntilReady();
+    await hosts.until("the stand-in to exit", listSockets, /^(?![\s\S]*:54 )/);
+    const inside = ["ip", "netns", "exec", namespace];
+    expect(await hosts.runOn("two", ...inside, "nft", "list", "tables")).not.toContain("stand-in");
+    expect(await resolveAll()).toEqual(expected);
+  });
+
+  test.each(["STOP", "KILL"])("loses no query if the stand-in gets SIG%s", async (signal) => {
+    await worker.prepareUpgrade();
+    const [, pid = ""] = /:54 .*pid=(\d+)/.exec(await listSockets()) ?? [];
+    await hosts.runOn("two", "kill", `-${signal}`, pid);
+    await worker.stop();
+    const waiting = resolveAll();
+    expect(await client.resolve(external)).toBe(upstream);
+    worker.start();
+    expect(await waiting).toEqual(expected);
+    await worker.waitUntilReady();
+    if (signal === "STOP") await hosts.runOn("two", "kill", "-CONT", pid);
+    await hosts.until("the stand-in to exit", listSockets, /^(?![\s\S]*:54 )/);
   });
 }
 

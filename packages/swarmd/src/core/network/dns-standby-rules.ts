@@ -130,6 +130,36 @@ export const keepCopiesScript: string = `insert rule ${table} serving meta l4pro
 /** Handles new UDP queries as if swarmd had exited, so that it can finish the queries in progress. */
 export const stopServingScript: string = `flush chain ${table} serving\n`;
 
+/** The stand-in has its own port and table, so that it needs no cooperation from the old swarmd or the new one. */
+export const standInPort = 54;
+const standInTable = `${table}-stand-in`;
+
+/**
+ * Delivers each UDP query that is about to be held to the stand-in, and holds a copy instead. A stand-in that hangs or
+ * has exited therefore changes nothing.
+ */
+export function standInScript(address: string): string {
+  return `add table ${standInTable}
+flush table ${standInTable}
+table ${standInTable} {
+  chain offer {
+    socket transparent 0 accept
+    drop
+  }
+  chain arriving {
+    type filter hook prerouting priority raw + 1; policy accept;
+    ip daddr ${holdAddress} udp dport 53 dup to ${holdAddress} device ${holdInterface} ip daddr set ${address} udp dport set ${standInPort} goto offer
+  }
+  chain leaving {
+    type filter hook output priority raw; policy accept;
+    ip saddr ${address} udp sport ${standInPort} udp sport set 53
+  }
+}
+`;
+}
+
+export const removeStandInScript: string = `delete table ${standInTable}\n`;
+
 export interface StandbyNames {
   /** Addresses of the containers whose queries travel over this network. */
   readonly redirected: readonly string[];

@@ -42,6 +42,8 @@ export type SwarmdCommand =
       readonly warning?: string | undefined;
     }
   | { readonly kind: "prepare-upgrade" }
+  /** The child process of `prepare-upgrade`. */
+  | { readonly kind: "dns-stand-in" }
   /** Print the help or version text and exit. */
   | { readonly kind: "print"; readonly text: string };
 
@@ -88,7 +90,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Parses the command-line arguments and the configuration file that they name. Throws `flag-invalid`. */
 export function parseFlags(argv: readonly string[], environment: Environment = {}): SwarmdCommand {
-  if (argv.length === 1 && argv[0] === "prepare-upgrade") return { kind: "prepare-upgrade" };
+  const kind = argv.length === 1 ? argv[0] : undefined;
+  if (kind === "prepare-upgrade" || kind === "dns-stand-in") return { kind };
   const printed: string[] = [];
   const command = parseArguments(argv, printed);
   if (command === undefined) return { kind: "print", text: printed.join("") };
@@ -129,7 +132,7 @@ Examples:
   swarmd -d /tmp/node-1 --hostname node-1                                Initialize a swarm
   swarmd -d /tmp/node-2 --hostname node-2 --join-addr 127.0.0.1:4242     Ask to join it
   swarmctl node accept ID                                                Accept node-2
-  swarmd prepare-upgrade                                                 Keep DNS working while upgrading an older swarmd`;
+  swarmd prepare-upgrade                                                 Keep DNS working during the next restart`;
 
 function defineCommand(): Command {
   const command = new Command("swarmd")

@@ -8,6 +8,7 @@ import { createLogger, type Logger } from "../base/log.ts";
 import { messageOf } from "../base/message-of.ts";
 import { goFirst } from "../base/priority.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import { runStandIn, startStandIn } from "../worker/network/dns/stand-in.ts";
 import { setUpStandbyEverywhere } from "../worker/network/dns/standby.ts";
 import { exitStatuses, exitStatusOf } from "./exit-status.ts";
 import { unlockKeyVariable } from "./flag-sources.ts";
@@ -32,6 +33,7 @@ async function main(): Promise<void> {
       return;
     }
     if (command.kind === "prepare-upgrade") return await prepareUpgrade();
+    if (command.kind === "dns-stand-in") return await standIn();
     ({ flags, warning } = command);
   } catch (error) {
     const mayPass = error instanceof SwarmdError && error.code === "listen-failed";
@@ -52,9 +54,16 @@ async function main(): Promise<void> {
 async function prepareUpgrade(): Promise<void> {
   const count = await setUpStandbyEverywhere().catch((error) => fail(error, exitStatuses.failed));
   if (typeof keepCompiled === "function") await keepCompiled();
+  if (count > 0) await startStandIn("dns-stand-in", systemClock);
   process.stdout.write(
     `Overlay networks that will queue DNS queries while swarmd restarts: ${count}\n`,
   );
+}
+
+async function standIn(): Promise<void> {
+  goFirst();
+  await runStandIn(systemClock);
+  process.exit(0);
 }
 
 /**

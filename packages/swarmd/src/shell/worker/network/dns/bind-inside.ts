@@ -7,7 +7,6 @@ import type { Server } from "node:net";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { KernelError, namespacesDirectory, nodeWithin } from "../kernel-tools.ts";
 
-const port = 53;
 const childTimeoutMs: Millis = 20_000;
 /** Linux grants no more than twice `net.core.rmem_max`. */
 const receiveBufferBytes = 1024 * 1024;
@@ -26,32 +25,36 @@ const signature = 'process.send("udp", udp';
  * flight, and the send is synchronous.
  */
 const program = `
-const [, address] = process.argv;
+const [, address, port] = process.argv;
 const fail = (error) => { process.stderr.write(error.message); process.exit(1); };
 if (!process.connected) process.exit(1);
 process.on("disconnect", () => process.exit(1));
 setTimeout(() => fail(new Error("timed out")), ${childTimeoutMs});
 const tcp = require("node:net").createServer().on("error", fail);
-tcp.listen(${port}, address, () => process.send("tcp", tcp));
+tcp.listen(Number(port), address, () => process.send("tcp", tcp));
 process.once("message", () => {
   const udp = require("node:dgram").createSocket(address.includes(":") ? "udp6" : "udp4");
-  udp.on("error", fail).bind(${port}, address, () => { ${signature}); process.exit(0); });
+  udp.on("error", fail).bind(Number(port), address, () => { ${signature}); process.exit(0); });
 });
 `;
 
 /** Listens for DNS on an address of a namespace. */
-export async function bindInside(namespace: string, address: string): Promise<InsideSockets> {
+export async function bindInside(
+  namespace: string,
+  address: string,
+  port = 53,
+): Promise<InsideSockets> {
   try {
-    return await bindByChild(namespace, address);
+    return await bindByChild(namespace, address, port);
   } catch (error) {
     if (!String(error).includes("EADDRINUSE")) throw error;
     await killOrphans(namespace);
-    return await bindByChild(namespace, address);
+    return await bindByChild(namespace, address, port);
   }
 }
 
-function bindByChild(namespace: string, address: string): Promise<InsideSockets> {
-  const child = spawn(...nodeWithin(namespace, "-e", program, address), {
+function bindByChild(namespace: string, address: string, port: number): Promise<InsideSockets> {
+  const child = spawn(...nodeWithin(namespace, "-e", program, address, String(port)), {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
   const errors: Buffer[] = [];

@@ -17,6 +17,7 @@ import { EngineResolvers } from "./engine-resolvers.ts";
 import type { ContainerEndpoint } from "./redirected-container.ts";
 import { Responder } from "./responder.ts";
 import { RestartGuard } from "./restart-guard.ts";
+import { dismissStandIn } from "./stand-in.ts";
 
 /** Changes are saved in batches. */
 const saveDelayMs: Millis = 250;
@@ -113,6 +114,7 @@ export class SwarmDns {
       this.#resuming = Promise.allSettled(state.networks.map((network) => this.#serve(network)));
       await this.#resuming;
     }
+    dismissStandIn();
     void this.#containers.refreshAll();
   }
 
