@@ -10,6 +10,8 @@ const testFile = /\.test\.tsx?$|\/testdata\//;
 const commonCode =
   /^(packages\/.*(?<!\.md)|package\.json|pnpm-.*|vitest\.config\.ts|scripts\/test.*)$/;
 
+const dataAreas = [areas["volumes"], areas["backups"], areas["stacks"]];
+
 export function selectAffectedJobs(
   jobs: readonly Job[],
   changed: readonly string[],
@@ -23,8 +25,9 @@ export function selectAffectedJobs(
   const leaves = changed.filter(isLeaf);
   return jobs.filter((job) => {
     const { stage, file } = job;
-    // The gate runs the quick jobs for every change, on the same engine.
-    if (file === undefined) return false;
+    // The gate runs the quick jobs for every change, except for the case tables of `sim`, which are about data.
+    if (file === undefined)
+      return job.name === "sim" && touched.some((area) => dataAreas.includes(area));
     if (touched.some((area) => covers(area, file))) return true;
     if (leaves.length > 0 && leaves.some(readsLeaf(job))) return true;
     if (stage === "simulation") return affectsSimulator && !job.isExtraSample;

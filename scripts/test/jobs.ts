@@ -48,7 +48,7 @@ export function describeJob({ name, variant }: Job): string {
 }
 
 export function listGateJobs(): readonly Job[] {
-  return [...listQuickJobs(), ...gateTests.map(toSwarmJob)].map((job) => ({
+  return [...listQuickJobs([]), ...gateTests.map(toSwarmJob)].map((job) => ({
     ...job,
     isOfGate: true,
   }));
@@ -71,7 +71,7 @@ export function listFullJobs(codeHash: string): readonly Job[] {
   for (const [file, range] of Object.entries(fullSeedRanges))
     seeds.push({ ...toSeedsJob(file, file, range), isExtraSample: true });
   const swarms = listSwarmTests().map(toSwarmJob);
-  return [...listQuickJobs(), ...seeds, ...slowTests.map(toFileJob), ...swarms];
+  return [...listQuickJobs(["--project=cases"]), ...seeds, ...slowTests.map(toFileJob), ...swarms];
 }
 
 /** The steps of a swarm test share one swarm, so the steps after a failure would only time out. */
@@ -89,7 +89,7 @@ export function onEngine(job: Job, { path }: UnpackedEngine): Job {
   return { ...job, environment: { ...job.environment, PATH: `${path}:${process.env["PATH"]}` } };
 }
 
-function listQuickJobs(): readonly Job[] {
+function listQuickJobs(moreSimulations: readonly string[]): readonly Job[] {
   const run = (name: string, workers: number): readonly string[] => [
     "vitest",
     "run",
@@ -102,7 +102,7 @@ function listQuickJobs(): readonly Job[] {
     { name: "io", command: run("io", 2) },
     { name: "tidy", command: run("tidy", 1) },
     // The simulations outlast all other jobs. They have no real timeouts, so they take whatever those leave idle.
-    { name: "sim", command: ["nice", "-n", "19", ...run("sim", 2)] },
+    { name: "sim", command: ["nice", "-n", "19", ...run("sim", 2), ...moreSimulations] },
   ];
   return [...staticChecks, ...projects].map((job) => ({ ...job, stage: "quick" }));
 }

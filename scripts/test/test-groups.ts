@@ -37,6 +37,23 @@ export const fullSeedRanges: Readonly<Record<string, string>> = {
   "test/sim/stacks/safe-updates.test.ts": "0+400",
 };
 
+/** The largest tables of simulated cases. Only the full suite's `sim` job runs them. */
+export const caseTables: readonly string[] = [
+  "test/sim/safe-data/cases-seeded.test.ts",
+  "test/sim/safe-data/cases.test.ts",
+  "test/sim/safe-data/directory-moves.test.ts",
+  "test/sim/safe-data/imports.test.ts",
+  "test/sim/safe-data/restore-cases.test.ts",
+  "test/sim/stacks/complete-backups.test.ts",
+  "test/sim/stacks/deploy-outcomes.test.ts",
+  "test/sim/stacks/directories.test.ts",
+  "test/sim/stacks/recovered-data.test.ts",
+  "test/sim/stacks/removed-services.test.ts",
+  "test/sim/stacks/restore-leaders.test.ts",
+  "test/sim/volumes/anonymous-volumes.test.ts",
+  "test/sim/volumes/backups.test.ts",
+];
+
 /** The unit, I/O and simulator tests that are too slow for the gate. */
 export const slowTests: readonly string[] = [
   "packages/spec/src/compose/load/large-projects.test.ts",

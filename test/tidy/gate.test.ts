@@ -74,7 +74,7 @@ test("every job has a recorded duration, and every duration a job", () => {
 });
 
 test("every listed test exists, and every file of test/gate is in the gate", () => {
-  expect(listFiles()).toEqual(expect.arrayContaining(groups.slowTests));
+  expect(listFiles()).toEqual(expect.arrayContaining([...groups.slowTests, ...groups.caseTables]));
   const { gateTests, exclusiveTests } = groups;
   const listed = [...gateTests, ...exclusiveTests];
   expect(listed.filter((file) => !swarmTests.includes(file))).toEqual([]);
