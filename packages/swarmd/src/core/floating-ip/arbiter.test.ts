@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { listSeeds } from "../../testing/seeds.ts";
 import { soundNetwork, VrrpWorld } from "../../testing/vrrp-world.ts";
 import { createPrng } from "../lib/prng.ts";
+import { Arbiter } from "./arbiter.ts";
 
 const hosts = [0, 1, 2];
 const links = hosts.flatMap((from) => hosts.filter((to) => to !== from).map((to) => [from, to]));
@@ -98,7 +99,7 @@ test.each(links)(
       answers: () => false,
     };
     world.advance(3000);
-    expect([other, third]).toContain(world.holders.filter((it) => it !== holder)[0]);
+    expect([[other], [third]]).toContainEqual(world.holders.filter((it) => it !== holder));
   },
 );
 
@@ -215,6 +216,19 @@ test.each([3, 8])(
     expect(client.changes).toEqual([]);
   },
 );
+
+test("two holders that both count as confirmed do not yield together", () => {
+  const world = start(0, 2);
+  world.network = { ...soundNetwork, passes: (_from, _to, traffic) => traffic === "arp" };
+  while (world.holders.length < 2) world.advance(100);
+  // Both swarmd processes restart, and find that they hold the address.
+  for (const host of world.hosts) host.arbiter = new Arbiter();
+  for (let step = 0; step < 300; step += 1) {
+    world.advance(100);
+    expect(world.holders).not.toEqual([]);
+  }
+  expect(world.holders).toHaveLength(1);
+});
 
 test("a cut between the only two hosts moves the clients once", () => {
   for (const holder of [0, 1]) {

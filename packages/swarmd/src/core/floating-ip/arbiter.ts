@@ -181,9 +181,10 @@ export class Arbiter {
     if (!isHolder && !this.#yieldsToOwner && silentNodes === 1 && router === "reached")
       return false;
     if (!isHolder || this.#suspectsHolder || this.#yieldsToOwner) return true;
-    const rank = peers.indexOf(source);
-    const turn = router === "reached" ? peersMax + (this.#isConfirmed ? 0 : 1 + rank) : rank;
-    return this.#owner.at - this.#owner.since >= turn * turnMs;
+    // The gap lets a deaf rival notice that it has lost its router.
+    const lateTurn = Math.max(peers.length, peersMax + 1 - peers.length);
+    const firstTurn = router === "reached" ? lateTurn + (this.#isConfirmed ? 0 : peers.length) : 0;
+    return this.#owner.at - this.#owner.since >= (firstTurn + peers.indexOf(source)) * turnMs;
   }
 
   /** No other problem of the swarm shows these. */
