@@ -13,6 +13,8 @@ export interface Sighting {
 const intervalMs = 200;
 const timeoutMs = 3000;
 const longLivedCount = 6;
+/** Larger than one packet, or an MTU black hole would not show. */
+const request = "?".repeat(2000);
 const [host = "", portText] = process.argv.slice(2);
 const port = Number(portText);
 
@@ -25,8 +27,9 @@ function callOnce(): void {
   let kind: Sighting["kind"] = "failed";
   const socket = connect({ host, port, signal: AbortSignal.timeout(timeoutMs) });
   socket.on("error", () => undefined).on("close", () => print({ atMs, kind }));
-  socket.write("?\n");
-  socket.once("data", () => {
+  socket.write(request);
+  socket.on("data", () => {
+    if (socket.bytesRead < request.length) return;
     kind = "answered";
     socket.destroy();
   });

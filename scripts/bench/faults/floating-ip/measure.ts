@@ -1,5 +1,5 @@
 // Runs the rows of the floating IP one after the other on one swarm, and prints their table.
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
@@ -22,6 +22,7 @@ const titles = [
   "Row",
   "Moves after, s",
   "Later moves",
+  "Holders before the lift",
   "New connections fail until, s",
   "Failed",
   "Most resets of one connection",
@@ -32,6 +33,12 @@ const titles = [
 interface Claim {
   readonly atMs: number;
   readonly host: string;
+}
+
+interface Observation {
+  readonly children: readonly ChildProcess[];
+  readonly sightings: readonly Sighting[];
+  readonly claims: readonly Claim[];
 }
 
 export async function measureAddress(
@@ -68,16 +75,19 @@ async function runRow(
   const holder = await untilHealthy(hosts);
   const [first = "", second = ""] = names.filter((it) => it !== holder);
   await using cleanup = new AsyncDisposableStack();
-  const { claims, sightings } = await observe(hosts, cleanup);
+  const { children, claims, sightings } = await observe(hosts, cleanup);
   // Also lets the hosts learn that their router answers.
   await pause(hasRouter ? 20_000 : 1000, undefined, { signal });
   const startMs = Date.now();
   const lift = await afflict(hosts.engine(holder), [hosts.engine(first), hosts.engine(second)]);
   await pause(holdSeconds * 1000, undefined, { signal });
+  const holders = await listHolders(hosts);
   const status = await readStatus(hosts);
   await lift();
   await pause(watchMs, undefined, { signal });
   await untilHealthy(hosts);
+  if (children.some(({ exitCode, signalCode }) => (exitCode ?? signalCode) !== null))
+    throw new Error("the client or an address monitor has exited");
   const toSeconds = (atMs: number | undefined): string =>
     atMs === undefined ? "-" : ((atMs - startMs) / 1000).toFixed(1);
   const moves = claims.map(({ atMs, host }) => `, on ${host} after ${toSeconds(atMs)} s`);
@@ -92,11 +102,17 @@ async function runRow(
     name,
     toSeconds(claims[0]?.atMs),
     Math.max(0, claims.length - 1),
-    toSeconds(failed.at(-1)?.atMs),
+    holders.join(", "),
+    toSeconds(failed.length === 0 ? undefined : Math.max(...failed.map(({ atMs }) => atMs))),
     `${failed.length} of ${calls.length}`,
     Math.max(0, ...resets.values().map(({ length }) => length)),
     [...status.matchAll(/^\s*(?:ERROR|WARNING)\W+(.*)/gim)].map((it) => it[1]).join("; "),
   ];
+}
+
+async function listHolders(hosts: ContainerHosts): Promise<readonly string[]> {
+  const lists = await Promise.all(names.map((name) => hosts.runOn(name, "ip", "-o", "address")));
+  return names.filter((_, index) => lists[index]?.includes(`${address}/`));
 }
 
 /** Asks all managers, because any of them may be unable to answer. */
@@ -122,15 +138,14 @@ async function untilHealthy(hosts: ContainerHosts): Promise<string> {
 }
 
 /** Starts the client. */
-async function observe(
-  hosts: ContainerHosts,
-  cleanup: AsyncDisposableStack,
-): Promise<{ readonly sightings: readonly Sighting[]; readonly claims: readonly Claim[] }> {
+async function observe(hosts: ContainerHosts, cleanup: AsyncDisposableStack): Promise<Observation> {
+  const children: ChildProcess[] = [];
   const follow = (
     [program = "", ...words]: readonly string[],
     take: (line: string) => void,
   ): void => {
     const child = spawn(program, words, { stdio: ["ignore", "pipe", "inherit"], detached: true });
+    children.push(child);
     cleanup.defer(() => void child.kill());
     createInterface(child.stdout).on("line", take);
   };
@@ -147,5 +162,5 @@ async function observe(
         claims.push({ atMs: Date.now(), host: name });
     });
   }
-  return { sightings, claims };
+  return { children, sightings, claims };
 }

@@ -55,7 +55,7 @@ export async function measureSystemd(
       const replaced = before.filter((id) => !after.includes(id)).length - (endsHost ? 1 : 0);
       const slowestMs = Math.max(...attempts.map(({ tookMs }) => tookMs));
       before = after;
-      if (failed.length > 0 || replaced > 0) process.exitCode = 1;
+      if (attempts.length === 0 || failed.length > 0 || replaced !== 0) process.exitCode = 1;
       for (const { address, error, sentMs } of failed)
         say(`faults: ${name}: ${address} at ${toSeconds(sentMs - startMs)} s: ${error}`);
       const share = `${failed.length} of ${attempts.length}`;
