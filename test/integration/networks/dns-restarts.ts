@@ -163,7 +163,7 @@ function upgradeTests(): void {
     expect(await client.resolve(external)).toBe(upstream);
     worker.start();
     await worker.waitUntilReady();
-    await hosts.until("the stand-in to exit", listSockets, /^(?![\s\S]*:54 )/);
+    await hosts.until("the stand-in to exit", listSockets, /^(?!.*:54 ).*:53 /s);
     const inside = ["ip", "netns", "exec", namespace];
     expect(await hosts.runOn("two", ...inside, "nft", "list", "tables")).not.toContain("stand-in");
     expect(await resolveAll()).toEqual(expected);
@@ -180,7 +180,7 @@ function upgradeTests(): void {
     expect(await waiting).toEqual(expected);
     await worker.waitUntilReady();
     if (signal === "STOP") await hosts.runOn("two", "kill", "-CONT", pid);
-    await hosts.until("the stand-in to exit", listSockets, /^(?![\s\S]*:54 )/);
+    await hosts.until("the stand-in to exit", listSockets, /^(?!.*:54 ).*:53 /s);
   });
 }
 

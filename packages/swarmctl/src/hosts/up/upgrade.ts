@@ -21,12 +21,13 @@ function beginUpgrade(health: HealthCheck): string {
   return `${beginScript}${takeLockScript}${functions}find_swarmd || fail "swarmd is no longer installed"\n`;
 }
 
+/** Older releases do not have this command. */
+const keepDnsScript = `"$program" prepare-upgrade >/dev/null 2>&1 9>&- || true\n`;
+
 const prepareRestartScript = `${exemptFromRestartsScript}systemctl daemon-reload
 systemctl reenable swarmd.service >/dev/null 2>&1
 find_swarmd
-${removeOrphanedFilterScript('"$prefix"')}# Older releases do not have this command.
-"$program" prepare-upgrade >/dev/null 2>&1 9>&- || true
-`;
+${removeOrphanedFilterScript('"$prefix"')}${keepDnsScript}`;
 
 /** A custom unit may start another swarmd than the one that was found. */
 const confirmScript = `! is_stale || fail "swarmd.service does not run $program; see 'systemctl cat swarmd'"
@@ -69,7 +70,7 @@ put_back() {
   trap - EXIT
   reason=\${why:-the new release could not be unpacked}
   note=
-${isDeb ? revertPackageScript : ""}  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
+  ${keepDnsScript}${isDeb ? revertPackageScript : ""}  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
   cp -a "$old/." "$home"
   systemctl daemon-reload
   systemctl reenable swarmd.service >/dev/null 2>&1 || true

@@ -7,6 +7,7 @@ import type { Server } from "node:net";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { KernelError, namespacesDirectory, nodeWithin } from "../kernel-tools.ts";
 
+const dnsPort = 53;
 const childTimeoutMs: Millis = 20_000;
 /** Linux grants no more than twice `net.core.rmem_max`. */
 const receiveBufferBytes = 1024 * 1024;
@@ -42,12 +43,12 @@ process.once("message", () => {
 export async function bindInside(
   namespace: string,
   address: string,
-  port = 53,
+  port: number = dnsPort,
 ): Promise<InsideSockets> {
   try {
     return await bindByChild(namespace, address, port);
   } catch (error) {
-    if (!String(error).includes("EADDRINUSE")) throw error;
+    if (port !== dnsPort || !String(error).includes("EADDRINUSE")) throw error;
     await killOrphans(namespace);
     return await bindByChild(namespace, address, port);
   }

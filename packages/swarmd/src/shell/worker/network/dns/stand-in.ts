@@ -24,7 +24,7 @@ import { SavedState } from "./saved-state.ts";
 /** Bounds how long outdated names are served if no swarmd dismisses the stand-in. */
 const lifetimeMs: Millis = 180_000;
 const startMsMax: Millis = 60_000;
-const pollMs: Millis = 250;
+const pollMs: Millis = 500;
 
 /** The time at which the stand-in exits. It also exits when this file is removed. */
 const expiry = new SavedState<Millis>("stand-in");
@@ -59,7 +59,6 @@ export function dismissStandIn(): void {
 /** Resolves when the stand-in is no longer needed. */
 export async function runStandIn(clock: Clock): Promise<void> {
   let loaded: Answer | undefined;
-  // The first query arrives after the old swarmd has saved its last state.
   const answer: Answer = (query, address) => {
     loaded ??= loadAnswers(clock);
     return loaded(query, address);
@@ -69,7 +68,11 @@ export async function runStandIn(clock: Clock): Promise<void> {
   const served = networks.filter((_, index) => results[index]?.status === "fulfilled");
   if (process.connected) process.disconnect?.();
   if (served.length === 0) return;
-  while (clock.now() < (expiry.read() ?? 0)) await delay(pollMs);
+  while (clock.now() < (expiry.read() ?? 0)) {
+    await delay(pollMs);
+    // A swarmd may have run and saved other names since.
+    loaded = undefined;
+  }
   await Promise.allSettled(
     served.map(({ namespace }) => changeRules(removeStandInScript, { namespace })),
   );
