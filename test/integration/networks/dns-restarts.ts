@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { run, say } from "../../../scripts/lib/base/run.ts";
+import { run, runOrThrow, say } from "../../../scripts/lib/base/run.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
 import type { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
 import { OneSocketClient } from "../../lib/dns/one-socket-client.ts";
@@ -172,14 +172,16 @@ function upgradeTests(): void {
   test.each(["STOP", "KILL"])("loses no query if the stand-in gets SIG%s", async (signal) => {
     await worker.prepareUpgrade();
     const [, pid = ""] = /:54 .*pid=(\d+)/.exec(await listSockets()) ?? [];
-    await hosts.runOn("two", "kill", `-${signal}`, pid);
+    const host = ["--target", String(hosts.engine("two").pid), "--pid", "--"];
+    const send = (name) => runOrThrow("nsenter", [...host, "kill", `-${name}`, pid]);
+    await send(signal);
     await worker.stop();
     const waiting = resolveAll();
     expect(await client.resolve(external)).toBe(upstream);
     worker.start();
     expect(await waiting).toEqual(expected);
     await worker.waitUntilReady();
-    if (signal === "STOP") await hosts.runOn("two", "kill", "-CONT", pid);
+    if (signal === "STOP") await send("CONT");
     await hosts.until("the stand-in to exit", listSockets, /^(?!.*:54 ).*:53 /s);
   });
 }
