@@ -58,6 +58,11 @@ export function judgeFloatingIp(
     const remedy = `if clients cannot connect, power ${name} off; otherwise, repair its connection to the managers`;
     return found("floating-ip-unheld", "is on a node that is down", why, { remedy });
   }
+  if (holders.length === 0 && reports.some(({ problem }) => wireTexts.addressLeft.parse(problem))) {
+    const remedy =
+      "repair the network between the nodes; if clients cannot connect, power off the host with that MAC address ('ip link' shows it)";
+    return found("floating-ip-unheld", "is on a host that is cut off", obstacles, { remedy });
+  }
   if (holders.length === 0)
     return found("floating-ip-unheld", "is on no node", obstacles, { remedy: candidateRemedy });
   if (holders.length > 1) {

@@ -29,6 +29,7 @@ export const wireTexts = {
   unhealthy: define("unhealthy {}") as WireText,
   imageMissing: define("No such image: {}") as WireText,
   addressHeld: define("^address {} is held for {}: {}") as WireText,
+  addressLeft: define("^{}, so it leaves the address to {}") as WireText,
   keepalivedMissing: define("^keepalived is not installed") as WireText,
   volumeNotEmpty: define("volume {} is not empty") as WireText,
   volumeInUse: define("volume {} is in use by container {}") as WireText,

@@ -3,6 +3,7 @@ import { listSeeds } from "../../testing/seeds.ts";
 import { soundNetwork, VrrpWorld } from "../../testing/vrrp-world.ts";
 import { createPrng } from "../lib/prng.ts";
 import { Arbiter } from "./arbiter.ts";
+import { RouterWatch } from "./router-watch.ts";
 
 const hosts = [0, 1, 2];
 const links = hosts.flatMap((from) => hosts.filter((to) => to !== from).map((to) => [from, to]));
@@ -229,6 +230,31 @@ test("two holders that both count as confirmed do not yield together", () => {
   }
   expect(world.holders).toHaveLength(1);
 });
+
+test.each([0, 1])(
+  "restarts during a cut move no client, and hide no failure: holder %i",
+  (first) => {
+    const world = start(first, 2);
+    world.network = { ...soundNetwork, passes: (_from, _to, traffic) => traffic === "arp" };
+    world.advance(30_000);
+    const restart = () => {
+      for (const host of world.hosts) {
+        Object.assign(host, { router: new RouterWatch(), answeredAt: world.now });
+        host.arbiter = new Arbiter(host.verdict.abstains);
+      }
+    };
+    const [holder] = world.holders;
+    restart();
+    for (let step = 0; step < 300; step += 1) {
+      world.advance(100);
+      expect(world.holders).toEqual([holder]);
+    }
+    restart();
+    world.network = { passes: () => false, answers: (host) => host !== holder };
+    world.advance(4000);
+    expect(world.holders).toContain(1 - holder);
+  },
+);
 
 test("a cut between the only two hosts moves the clients once", () => {
   for (const holder of [0, 1]) {

@@ -2,6 +2,7 @@
 // priority, or keeps it out of the election (docs/inside/gateway.md).
 import type { FloatingIpHeartbeat } from "@swarmkit/proto/types";
 import { parseIpv4 } from "@swarmkit/spec";
+import { wireTexts } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import { peersMax, type Serving, toPriority, withDefects } from "./election.ts";
 import { type Claim, heartbeatPort, type Peer, PeerClaims } from "./peer-claims.ts";
@@ -65,15 +66,24 @@ export class Arbiter {
   #isConfirmed = true;
   #hadRival = false;
   /** The heartbeats name no holder, but there is reason to believe that another one lives. */
-  #suspectsHolder = false;
+  #suspectsHolder: boolean;
   #owner: { readonly mac: string; readonly since: Millis; readonly at: Millis } | undefined;
-  #yieldsToOwner = false;
+  #yieldsToOwner: boolean;
+  #awaitsArp: boolean;
+
+  /** A node that abstained under the previous swarmd keeps doing so until it has asked for an owner. */
+  constructor(wasAbstaining = false) {
+    this.#suspectsHolder = wasAbstaining;
+    this.#yieldsToOwner = wasAbstaining;
+    this.#awaitsArp = wasAbstaining;
+  }
 
   /** Takes the MAC address of another device that has answered an ARP request for the address. */
   noteOwner(mac: string | undefined, now: Millis): void {
     this.#owner =
       mac === undefined ? undefined : { mac, since: this.#owner?.since ?? now, at: now };
     this.#suspectsHolder &&= mac !== undefined;
+    this.#awaitsArp = false;
   }
 
   decide(facts: ArbiterFacts, now: Millis): Verdict {
@@ -90,6 +100,7 @@ export class Arbiter {
     this.#suspect(facts, peers, now);
     const asksArp = holder === "" && (isAlone || this.#suspectsHolder);
     if (!asksArp) this.#owner = undefined;
+    this.#awaitsArp &&= asksArp;
     // Clients may have followed another holder, which has now yielded.
     const hasRival = holder !== "" || this.#owner !== undefined;
     if (this.#hadRival && !hasRival && isHolder) this.#announcesSince = now;
@@ -176,7 +187,7 @@ export class Arbiter {
    * them the new ones, to which the clients have already moved.
    */
   #mustYieldToOwner({ isHolder, peers, router, silentNodes, source }: ArbiterFacts): boolean {
-    if (this.#owner === undefined) return false;
+    if (this.#owner === undefined) return this.#awaitsArp;
     // A switch may answer for a dead holder from its cache, until the survivor of two nodes has announced the address.
     if (!isHolder && !this.#yieldsToOwner && silentNodes === 1 && router === "reached")
       return false;
@@ -192,11 +203,11 @@ export class Arbiter {
     if (defects.includes(routerDefect)) return routerDefect;
     if (now - (this.#conflict?.since ?? now) >= conflictMs)
       return "VRRP does not pass between it and the holder (allow IP protocol 112, and then restart swarmd)";
-    if (!this.#yieldsToOwner) return "";
+    if (!this.#yieldsToOwner || this.#owner === undefined) return "";
     const why = isAlone
       ? "no other node answers it"
       : `neither VRRP (IP protocol 112) nor UDP port ${heartbeatPort} connects it to the holder`;
-    return `${why}, so it leaves the address to ${this.#owner?.mac}`;
+    return wireTexts.addressLeft.format(why, this.#owner.mac);
   }
 }
 

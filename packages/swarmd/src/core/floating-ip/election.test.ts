@@ -244,6 +244,13 @@ test("a node that is down but still claims the address is named", () => {
   expect(judgeFloatingIp(address, [down, standby]).reasons[0].remedy).toContain("power n1 off");
 });
 
+test("an address that a cut-off host answers for is not reported as unheld", () => {
+  const problem = "no other node answers it, so it leaves the address to 02:00:00:00:00:03";
+  const { reasons, title } = judgeFloatingIp(address, [reporting(1, { role: "standby", problem })]);
+  expect(title).toContain("is on a host that is cut off");
+  expect(reasons[0].remedy).toMatch(/^repair the network/);
+});
+
 test("a deaf second holder makes the takeover executable run every five seconds at most", () => {
   const schedule = new TakeoverSchedule();
   const sent = plan([reporting(1, { role: "holder", peers: "192.0.2.1" })]);

@@ -20,11 +20,12 @@ export interface ArbitrationOptions {
 export class Arbitration {
   verdict: Verdict | undefined;
   readonly #options: ArbitrationOptions;
-  readonly #arbiter = new Arbiter();
+  readonly #arbiter: Arbiter;
   #isAsking = false;
 
   constructor(options: ArbitrationOptions) {
     this.#options = options;
+    this.#arbiter = new Arbiter(options.trustsArp && options.keepalived.abstains);
   }
 
   start(): Disposable {

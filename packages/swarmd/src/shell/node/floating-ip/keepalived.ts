@@ -63,6 +63,10 @@ export class Keepalived {
     return this.#started?.instance;
   }
 
+  get abstains(): boolean {
+    return this.#read("abstains") === "1\n";
+  }
+
   /** Why keepalived must be replaced. A stopped one keeps the address while its peers elect another holder. */
   get failure(): string | undefined {
     const daemon = this.#started?.daemon;
