@@ -56,7 +56,7 @@ export function explainSilence(node: Node, nodes: Iterable<Node>): readonly Reas
 function explainBlackHole(name: string): Reason {
   return {
     why: `${name} answers small packets, but large ones are dropped on the way (an MTU black hole)`,
-    remedy: `raise the MTU of the switches, tunnels and routers between ${name} and the other nodes ('ping -M do -s 1472 HOST' tests 1500 bytes); if you cannot, lower it on all machines of that subnet, and also recreate the overlay networks, including ingress, with a smaller --opt com.docker.network.driver.mtu`,
+    remedy: `raise the MTU of the switches, tunnels and routers between ${name} and the other nodes ('ping -M do -s 1472 HOST' tests 1500 bytes); if you cannot, lower it on all machines of that subnet, and also recreate the overlay networks, including ingress, with --opt com.docker.network.driver.mtu set to 50 less (110 if encrypted), for which you must remove their services`,
   };
 }
 
