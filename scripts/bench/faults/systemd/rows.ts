@@ -28,6 +28,14 @@ export const systemdRows: readonly SystemdRow[] = [
       await host.run("sh", "-ec", script).finally(overloadMachine());
     },
   },
+  {
+    name: "systemd-restart",
+    holdSeconds: 0,
+    endsHost: false,
+    stop: async (host) => {
+      await host.run("systemctl", "restart", "swarmd").finally(overloadMachine());
+    },
+  },
 ];
 
 const titles = ["Row", "Host", "Failed requests", "Slowest request, s", "Healthy tasks replaced"];

@@ -16,6 +16,7 @@ import { parseFlags } from "./flags.ts";
 import { collectWhenIdle } from "./idle-collector.ts";
 import { SwarmNode } from "./node.ts";
 import { ServiceManager } from "./service-manager.ts";
+import { findStopReason } from "./stop-reason.ts";
 import { tuneCollector } from "./tune-collector.ts";
 
 /** Defined by the launcher of the bundled program. Saves the compiled code so that the next start is faster. */
@@ -60,6 +61,12 @@ async function prepareUpgrade(): Promise<void> {
   );
 }
 
+async function keepDnsAnswering(log: Logger): Promise<void> {
+  await startStandIn("dns-stand-in", systemClock).catch((error: unknown) =>
+    log.warn("DNS queries will wait for the next swarmd", { reason: messageOf(error) }),
+  );
+}
+
 async function standIn(): Promise<void> {
   goFirst();
   await runStandIn(systemClock);
@@ -79,10 +86,10 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
     });
   }
   const service = new ServiceManager({ clock: systemClock, log, environment: process.env });
-  let finalStatus = "stopped; tasks keep running";
+  let hasLeft = false;
   const left = (): void => {
     log.info("this node has left the swarm; shutting down");
-    finalStatus = "left the swarm";
+    hasLeft = true;
     stopping.resolve();
   };
   const fatal = (error: unknown): never => {
@@ -98,8 +105,11 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   collectWhenIdle(() => node.isWorker);
   setInterval(forgetIdleMessages, idleMessagesMs);
   await stopping.promise;
-  await node.stop();
-  service.end(finalStatus);
+  const reason = await findStopReason();
+  // Other supervisors do not say whether they will start swarmd again, and may kill its children.
+  if (reason === "restart" && service.isListening && !hasLeft) await keepDnsAnswering(log);
+  await node.stop(reason);
+  service.end(hasLeft ? "left the swarm" : "stopped; tasks keep running");
   // Exit even if some handles are still open.
   process.exit(0);
 }

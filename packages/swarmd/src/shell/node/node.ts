@@ -5,6 +5,7 @@ import { rm } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { getCodec } from "@swarmkit/proto";
 import type { LeaveSwarmRequest, LeaveSwarmResponse, Task } from "@swarmkit/proto/types";
+import type { StopReason } from "@swarmkit/spec/fitness";
 import { isEngineFault } from "@swarmkit/spec/fitness";
 import { formatId, idEntropyBytes } from "../../core/lib/ids.ts";
 import type { Outcome } from "../../core/lib/outcome.ts";
@@ -46,7 +47,6 @@ import { NodeSocket } from "./node-socket.ts";
 import { Observation } from "./observation.ts";
 import { renewAtStart } from "./renew-at-start.ts";
 import { type NodeStatus, StatusSocket } from "./status-socket.ts";
-import { findStopReason } from "./stop-reason.ts";
 
 export interface SwarmNodeOptions {
   readonly flags: SwarmdFlags;
@@ -126,10 +126,10 @@ export class SwarmNode {
   }
 
   /** Closes all connections and releases all locks. Tasks keep running. */
-  async stop(): Promise<void> {
+  async stop(reason: StopReason): Promise<void> {
     this.#parts?.renewer.stop();
     this.#usage?.stop();
-    const [reason] = await Promise.all([findStopReason(), this.#entry?.stop({ releases: false })]);
+    await this.#entry?.stop({ releases: false });
     // The local manager must still be running, because it may be the leader or complete the quorum.
     await this.#agent?.announceStop(reason);
     await this.#agent?.stop();

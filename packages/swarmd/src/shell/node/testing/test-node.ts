@@ -75,7 +75,7 @@ export class TestNode {
   }
 
   stop(): Promise<void> {
-    this.#stopped ??= this.#node.stop();
+    this.#stopped ??= this.#node.stop("restart");
     return this.#stopped;
   }
 

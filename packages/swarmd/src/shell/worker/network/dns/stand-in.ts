@@ -1,4 +1,4 @@
-// A short-lived process that answers queries for the swarm's names during an upgrade. On an overloaded host, the new
+// A short-lived process that answers queries for the swarm's names during a restart. On an overloaded host, the new
 // swarmd takes longer to start than clients wait.
 import { spawn } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
@@ -23,7 +23,7 @@ import { SavedState } from "./saved-state.ts";
 
 /** Bounds how long outdated names are served if no swarmd dismisses the stand-in. */
 const lifetimeMs: Millis = 180_000;
-const startMsMax: Millis = 60_000;
+const startMsMax: Millis = 30_000;
 const pollMs: Millis = 500;
 
 /** The time at which the stand-in exits. It also exits when this file is removed. */
@@ -33,11 +33,13 @@ type Answer = (query: Buffer, address: string) => Buffer | undefined;
 
 /**
  * Runs this program again with `argument`, which must call `runStandIn`, and resolves when it listens or has given up.
- * A stand-in that is still running keeps its ports, and gets more time.
+ * A stand-in that is still running gets more time instead.
  */
 export async function startStandIn(argument: string, clock: Clock): Promise<void> {
   if (new RestartGuard().restore() === undefined) return;
+  const isRunning = clock.now() + pollMs < (expiry.read() ?? 0);
   expiry.write(clock.now() + lifetimeMs);
+  if (isRunning) return;
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? "", argument], {
     cwd: "/",
     detached: true,
@@ -67,8 +69,7 @@ export async function runStandIn(clock: Clock): Promise<void> {
   const results = await Promise.allSettled(networks.map((network) => serve(network, answer)));
   const served = networks.filter((_, index) => results[index]?.status === "fulfilled");
   if (process.connected) process.disconnect?.();
-  if (served.length === 0) return;
-  while (clock.now() < (expiry.read() ?? 0)) {
+  while (served.length > 0 && clock.now() < (expiry.read() ?? 0)) {
     await delay(pollMs);
     // A swarmd may have run and saved other names since.
     loaded = undefined;
