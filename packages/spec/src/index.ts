@@ -58,6 +58,7 @@ export {
   insertDefaults,
 } from "./service-defaults.ts";
 export { isGlobal, isJob, modeOf, type ServiceMode } from "./service-mode.ts";
+export { isStopped, toStarted, toStopped } from "./stopped.ts";
 export {
   doSubnetsOverlap,
   formatIpv4,

@@ -74,6 +74,8 @@ export const serviceMarkers = {
   debugs: "swarmkit.ts.debugs",
   /** Makes the managers of earlier releases reject a pod. The container label of this name describes its members. */
   pod: "swarmkit.ts.pod",
+  /** On a stopped service: the replica count that it had, or 0 if it has none. */
+  stopped: "swarmkit.ts.stopped",
   /** The settings of the update and rollback configs that have their zero value only because the user has stated none. */
   unstated: "swarmkit.ts.unstated",
 } as const;

@@ -16,6 +16,7 @@ import { findNewPolicies, policyTables } from "../policies/check-policies.ts";
 import { signatureKeysPolicy } from "../policies/cluster-policies.ts";
 import { isPolicySet, type Labeled, type LeaderFeature, type Policy } from "../policies/policy.ts";
 import { listRouteOptions } from "../policies/routes-type.ts";
+import { isStopped } from "../stopped.ts";
 import { findCluster, findResources, listRecords, type SwarmState } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 
@@ -274,6 +275,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
       "replicas lose their hostnames and addresses, and a cluster's members stop together",
     firstUse: "consent",
     promotion: "consent",
+  },
+  "stopped-services": {
+    title: "stopped services",
+    since: "0.6.0",
+    consequence: "stopped cron jobs, global services and autoscaled services run again",
+    firstUse: "consent",
+    promotion: "consent",
+    findUses: services(isStopped),
   },
 };
 

@@ -1,6 +1,7 @@
 // The autoscale policy, and the rules that leave a service's replica count to the autoscaler.
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { isStopped, toStarted } from "../stopped.ts";
 import { type Autoscale, autoscaleType } from "./autoscale-type.ts";
 import { isCronJob } from "./cron-policies.ts";
 import { definePolicy, isPolicySet, namePolicy, type Policy, readPolicy } from "./policy.ts";
@@ -34,10 +35,11 @@ export function listAutoscaleMetrics(autoscale: Autoscale): readonly AutoscaleMe
   return metrics.filter(({ key }) => autoscale[key] > 0);
 }
 
-/** Undefined if the service does not autoscale. */
+/** Undefined if the service does not autoscale, which a stopped one never does. */
 export function autoscaleOf(spec: ServiceSpec): Autoscale | undefined {
   const value = readPolicy(autoscalePolicy, spec);
-  return value === "off" || spec.replicated === undefined || isCronJob(spec) ? undefined : value;
+  if (value === "off" || spec.replicated === undefined) return undefined;
+  return isCronJob(spec) || isStopped(spec) ? undefined : value;
 }
 
 export function clampReplicas({ max, min }: Autoscale, replicas: number): number {
@@ -48,7 +50,8 @@ export function clampReplicas({ max, min }: Autoscale, replicas: number): number
 export function withLiveReplicas(spec: ServiceSpec, live: ServiceSpec | undefined): ServiceSpec {
   const autoscale = autoscaleOf(spec);
   if (autoscale === undefined) return spec;
-  const replicas = clampReplicas(autoscale, (live?.replicated ?? spec.replicated)?.replicas ?? 0);
+  const current = (live && toStarted(live).replicated) ?? spec.replicated;
+  const replicas = clampReplicas(autoscale, current?.replicas ?? 0);
   return { ...spec, replicated: { ...spec.replicated, replicas } };
 }
 

@@ -34,6 +34,7 @@ export const leaderFeatures = [
   "directories",
   "safe-defaults",
   "clusters",
+  "stopped-services",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -1,6 +1,7 @@
 // The problems of the runs of cron jobs.
 import type { Service } from "@swarmkit/proto/types";
 import { cronRecords, isCronJob, runRecords } from "../releases/index.ts";
+import { isStopped } from "../stopped.ts";
 import { findRecord, listRecords } from "../swarm-state.ts";
 import { detectService } from "./detect-service.ts";
 import { type Verdicts, warning } from "./problem.ts";
@@ -15,7 +16,7 @@ export function detectRuns(
   owner: Service,
   facts: SwarmFacts,
 ): Verdicts<"cron-failed" | "cron-skipped"> {
-  if (!isCronJob(owner.spec)) return [];
+  if (!isCronJob(owner.spec) || isStopped(owner.spec)) return [];
   const { nowMs, state } = facts;
   const { name } = owner.spec.annotations;
   const id = `cron/${owner.id}`;

@@ -8,6 +8,7 @@ import { isGateway } from "../gateway/index.ts";
 import {
   isGlobal,
   isJob,
+  isStopped,
   isUpdatePaused,
   isUpdateUnderWay,
   meetsConstraints,
@@ -68,7 +69,7 @@ export function detectService(
   slots: readonly SlotState[],
 ): Verdicts<Code> {
   const { id, spec } = service;
-  if (isCronJob(spec)) return [];
+  if (isCronJob(spec) || isStopped(spec)) return [];
   const assessment = assessService(service, facts, slots);
   const { counts, health, sums, worst } = assessment;
   const cause = worst

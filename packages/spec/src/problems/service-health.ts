@@ -1,6 +1,6 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isAvailable } from "../health.ts";
-import { isJob, isUpdatePaused, isUpdateUnderWay, isWanted } from "../index.ts";
+import { isJob, isStopped, isUpdatePaused, isUpdateUnderWay, isWanted } from "../index.ts";
 import { isCronJob } from "../releases/index.ts";
 import { toMs } from "../text/time.ts";
 import { isPausedByFailure } from "./explain-update.ts";
@@ -75,7 +75,7 @@ export function findHealth(service: Service, counts: ServiceCounts, slots: SlotC
   const { spec } = service;
   const { serving = 0, unstable = 0 } = slots;
   const { completed, desired, failing, running, starting } = counts;
-  if (isCronJob(spec)) return "scheduled";
+  if (isCronJob(spec)) return isStopped(spec) ? "stopped" : "scheduled";
   if (isDown(service, counts, slots))
     return failing > 0 || isPausedByFailure(service) ? "failing" : "starting";
   if (failing + unstable > 0) return serving > 0 ? "degraded" : "failing";

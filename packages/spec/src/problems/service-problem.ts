@@ -9,7 +9,7 @@ import { statusRecords } from "../backups/index.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { isGateway } from "../gateway/index.ts";
 import { isInOvertime } from "../health.ts";
-import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
+import { isGlobal, isJob, isStopped, isUpdatePaused } from "../index.ts";
 import { dataLeftOn, moveRecords, slotKey } from "../local-data/index.ts";
 import { findRecord } from "../swarm-state.ts";
 import { advise } from "../text/action.ts";
@@ -189,7 +189,8 @@ export function explainService(
   const { id, meta, spec } = service;
   const { name } = spec.annotations;
   const vacancy = explainVacancy(service, condition, facts.nowMs);
-  const isIdle = isGlobal(spec) && !isJob(spec) && condition.counts.desired === 0;
+  const isIdle =
+    isGlobal(spec) && !isJob(spec) && !isStopped(spec) && condition.counts.desired === 0;
   const nowhere = isIdle ? explainNowhere(spec, facts.nodes) : undefined;
   const isOutage = nowhere !== undefined && isGateway(spec.annotations);
   const isolation = explainIsolation(service, slots, facts);

@@ -7,6 +7,7 @@ import { resourceKinds, serviceMarkers } from "../labels.ts";
 import { toWrittenSpec } from "../local-data/kept-mounts.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
+import { toStarted } from "../stopped.ts";
 import { findHoldReason, hasCanaries } from "./holds.ts";
 import { ownerIdOf } from "./runs.ts";
 import { readSpecPayload, toSpecPayload } from "./versions.ts";
@@ -133,10 +134,11 @@ export function withoutCredentials(spec: ServiceSpec): ServiceSpec {
   return { ...spec, task: { ...spec.task, container: { ...container, pullOptions: undefined } } };
 }
 
-/** Equal for two specs of the same revision. Scaling, the canaries' weight, kept mounts and new registry credentials make no revision. */
+/** Equal for two specs of the same revision. Scaling, stopping, the canaries' weight, kept mounts and new registry credentials make no revision. */
 export function digestRevision(spec: ServiceSpec): string {
   const {
     [serviceMarkers.restartDependents]: _marker,
+    [serviceMarkers.stopped]: _count,
     [canaryWeightPolicy.label]: _weight,
     ...labels
   } = spec.annotations.labels;
@@ -165,7 +167,7 @@ function sortKeys(this: Record<string, unknown>, key: string, converted: unknown
 
 /** Returns undefined if the spec is too large. */
 export function toRevisionPayload(spec: ServiceSpec): Any | undefined {
-  const payload = toSpecPayload(withoutCredentials(spec));
+  const payload = toSpecPayload(withoutCredentials(toStarted(spec)));
   return payload.value.length > revisionBytesMax ? undefined : payload;
 }
 

@@ -1,6 +1,7 @@
 // The reverse conversion: builds a Compose project from a running stack, for users who have no Compose file.
 
 import { listMembers } from "../../pods/members.ts";
+import { toStarted } from "../../stopped.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { describePod, withAwaitedSidecars } from "./describe-pod.ts";
@@ -14,7 +15,7 @@ export function fromSwarm(running: RunningStack): ComposeProject {
   const used = new UsedParts(running, keyOf);
   const pods = running.services.map(({ spec }) => listMembers(spec.task));
   const services = running.services
-    .flatMap(({ spec }) => describePod(keyOf(spec.annotations.name), spec, used))
+    .flatMap(({ spec }) => describePod(keyOf(spec.annotations.name), toStarted(spec), used))
     .map(([key, service]) => [key, withAwaitedSidecars(service, pods)] as const);
   return {
     name,

@@ -145,6 +145,7 @@ export const serviceLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map
   // All services share one queue of backups.
   unless(backupTimeoutPolicy, (spanMs) => spanMs > 48 * 3_600_000, "a time limit above 48h"),
   [serviceMarkers.restartDependents, allowed],
+  [serviceMarkers.stopped, allowed],
   [serviceMarkers.unstated, allowed],
   [serviceMarkers.pod, allowed],
 ]);

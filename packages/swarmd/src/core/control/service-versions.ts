@@ -3,11 +3,11 @@
 // therefore moves from one broken version to another.
 
 import type { Service, ServiceSpec, Version } from "@swarmkit/proto/types";
-import { isUpdatePaused } from "@swarmkit/spec";
+import { isStopped, isUpdatePaused, isUpdateUnderWay, toStarted } from "@swarmkit/spec";
 import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import type { CredentialReach } from "@swarmkit/spec/pods";
-import { hasProvedItself } from "@swarmkit/spec/releases";
+import { hasProvedItself, isUpdateHeld } from "@swarmkit/spec/releases";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
@@ -33,7 +33,14 @@ export function replaceSpec(
   // Scaling or labeling during an incident must not resume a paused update and start more tasks of the failing version.
   const staysPaused = isUpdatePaused(service) && isUnrelatedChange(service.spec, next.spec);
   const updateStatus = staysPaused ? service.updateStatus : undefined;
-  const spec = withLiveReplicas(next.spec, service.spec);
+  const wanted = isStopped(next.spec) ? next.spec : toStarted(next.spec);
+  const spec = withLiveReplicas(wanted, service.spec);
+  if (isStopOrStart(service.spec, spec)) {
+    // The rollback target stays. Without tasks, only the update status shows that the version has worked. A client that
+    // waits for a start would take it for the outcome of that start.
+    const keepsStatus = isStopped(spec) || isUpdatePaused(service);
+    return { ...service, ...next, spec, ...(!keepsStatus && { updateStatus: undefined }) };
+  }
   // Two specs of one transaction have the same version, which must identify only the second.
   const isRepeated = service.specVersion?.index === next.specVersion.index;
   const replaced = isRepeated ? { ...service, specVersion: undefined } : service;
@@ -53,6 +60,21 @@ export function checkManualScaling(
   if (problem === undefined || stackLabel in spec.annotations.labels) return undefined;
   const isManual = version.index === service.meta.version.index && isScaled(service.spec, spec);
   return isManual ? refuse("invalid-argument", problem) : undefined;
+}
+
+/** An update without tasks would count as successful, and a start would then release its version to every replica. */
+export function checkStop(service: Service, spec: ServiceSpec): Refusal | undefined {
+  if (!isStopped(spec) || isStopped(service.spec)) return undefined;
+  if (!isUpdateUnderWay(service) && !isUpdateHeld(service)) return undefined;
+  const { name } = spec.annotations;
+  return refuse(
+    "failed-precondition",
+    `service ${name} cannot be stopped during its update; finish the update first, or run 'swarmctl service rollback ${name}'`,
+  );
+}
+
+function isStopOrStart(old: ServiceSpec, next: ServiceSpec): boolean {
+  return isStopped(old) !== isStopped(next) && isEqual(toStarted(old), toStarted(next));
 }
 
 /**
@@ -77,7 +99,7 @@ export function rollBack(service: Service, moment: Moment, reach: CredentialReac
 function versionsToKeep(service: Service, { view, now }: Moment): Versions {
   const { spec, specVersion, previousSpec, previousSpecVersion } = service;
   return hasProvedItself(view, service, now)
-    ? { previousSpec: spec, previousSpecVersion: specVersion }
+    ? { previousSpec: toStarted(spec), previousSpecVersion: specVersion }
     : { previousSpec, previousSpecVersion };
 }
 

@@ -48,7 +48,7 @@ import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { checkRoutes, withRoutes } from "./routes.ts";
 import { passes, selectAll } from "./select.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
-import { checkManualScaling, replaceSpec, rollBack } from "./service-versions.ts";
+import { checkManualScaling, checkStop, replaceSpec, rollBack } from "./service-versions.ts";
 import { holdUpdate, skipHold } from "./update-holds.ts";
 
 export function getService(
@@ -131,7 +131,9 @@ export function updateService(
   if (isRollback && service.previousSpec === undefined) {
     return refuse("failed-precondition", `service ${serviceId} does not have a previous spec`);
   }
-  const misplaced = isRollback ? undefined : checkManualScaling(service, spec, serviceVersion);
+  const misplaced = isRollback
+    ? undefined
+    : (checkManualScaling(service, spec, serviceVersion) ?? checkStop(service, spec));
   if (misplaced !== undefined) return misplaced;
   const signed = isRollback
     ? succeed(spec)

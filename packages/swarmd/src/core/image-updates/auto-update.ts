@@ -1,6 +1,6 @@
 // Decides whether a service may get its newer images without a user, and releases them.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isStopped, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { withIntent } from "@swarmkit/spec/admission";
 import {
   backupPolicy,
@@ -90,7 +90,7 @@ export function explainWait(view: ReadView, service: Service, digest: string, no
 function findObstacle(view: ReadView, service: Service, now: Millis): string | undefined {
   const { id, spec } = service;
   if (findIntervalMs(view) === Infinity) return "the swarm does not check for newer images";
-  if (spec.global === undefined && !spec.replicated?.replicas && !isCronJob(spec))
+  if (isStopped(spec) || (!spec.global && !spec.replicated?.replicas && !isCronJob(spec)))
     return "the service is stopped";
   const isUnfinished =
     isUpdateUnderWay(service) || isUpdatePaused(service) || isUpdateHeld(service);

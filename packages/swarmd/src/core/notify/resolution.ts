@@ -1,5 +1,6 @@
 // Tells a recovery from the other ways in which a problem can disappear.
 
+import { isStopped } from "@swarmkit/spec";
 import { keyRecords } from "@swarmkit/spec/access";
 import {
   currentKey,
@@ -85,6 +86,7 @@ export function findResolution(
 function ofService(view: ReadView, id: string, kind: string, openedAt: Millis): Resolution {
   const spec = view.get("service", id)?.spec;
   if (spec === undefined) return "removed";
+  if (isStopped(spec)) return "stopped";
   if (kind === "cron") {
     if (!isCronJob(spec)) return "stopped";
     // Removing the failed run uncovers an earlier success.

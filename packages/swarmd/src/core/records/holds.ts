@@ -1,6 +1,7 @@
 // Reads and writes the hold on a service's update, together with the update status that mirrors it.
 
 import type { Service, ServiceSpec, UpdateStatus } from "@swarmkit/proto/types";
+import { isStopped, toStopped } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { withKeptMounts } from "@swarmkit/spec/data-model";
 import { findInForce } from "@swarmkit/spec/in-force";
@@ -52,7 +53,9 @@ export function findRollbackSpec(
   const previousSpec =
     base === undefined
       ? withLiveReplicas(earlier, spec)
-      : { ...earlier, replicated: base.replicated };
+      : isStopped(base)
+        ? toStopped(earlier)
+        : { ...earlier, replicated: base.replicated };
   if (findHold(view, service) === undefined) return previousSpec;
   if (readPolicy(canaryPolicy, previousSpec).amount > 0) return previousSpec;
   const kept = Object.entries(spec.annotations.labels).filter(([label]) => canaryLabels.has(label));

@@ -4,7 +4,7 @@
 // A dependency that can never be satisfied must not block a service forever, so these rules apply:
 // - A service that does not exist is ignored. A removed service cannot be distinguished from one that is about to be
 //   created. Clients that create services in dependency order are not affected.
-// - A service with 0 replicas or completions is ignored, because it was disabled deliberately.
+// - A service that is stopped, or has 0 replicas or completions, is ignored, because it was disabled deliberately.
 // - Services in a dependency cycle do not wait for each other.
 // - A service that has stopped permanently counts as started, but not necessarily as healthy.
 
@@ -16,6 +16,7 @@ import {
   isGlobal,
   isJob,
   isOfThisRun,
+  isStopped,
   isTerminal,
   isWanted,
   meetsConstraints,
@@ -94,6 +95,7 @@ function findNeeds(view: ReadView, graph: DependencyGraph, service: Service): re
 
 function isAnythingToRun(view: ReadView, service: Service): boolean {
   const { replicated, replicatedJob, task } = service.spec;
+  if (isStopped(service.spec)) return false;
   if (replicated !== undefined) return replicasOf(service) > 0;
   if (replicatedJob !== undefined) return completionsOf(service) > 0 && concurrencyOf(service) > 0;
   return view

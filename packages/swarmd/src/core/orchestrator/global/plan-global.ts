@@ -1,7 +1,7 @@
 // Plans global services and global jobs, which have one task on every node that satisfies their constraints. A plan can
 // cover all nodes or a single changed node.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isJob, isOfThisRun, isWanted } from "@swarmkit/spec";
+import { isJob, isOfThisRun, isStopped, isWanted } from "@swarmkit/spec";
 import { findVersionFor } from "@swarmkit/spec/in-force";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks } from "../instance.ts";
@@ -53,7 +53,14 @@ export function planGlobal(
   const added: Addition[] = [];
   const ended: Ending[] = [];
   const discarded: Task[] = [];
+  const isOff = isStopped(service.spec);
   for (const { nodeId, node, tasks: all } of places) {
+    if (isOff) {
+      // A task that was only shut down would keep its node occupied under a restart policy of `none`.
+      const left = all.filter(({ desiredState }) => desiredState !== "REMOVE");
+      if (left.length > 0) ended.push({ tasks: left, desired: "REMOVE" });
+      continue;
+    }
     const tasks = all.filter((task) => isOfThisRun(task, service));
     ended.push(...planSuperseded(all, service));
     const eligibility = judgeNode(findVersionFor(view, service, { nodeId, slot: 0 }), node);

@@ -1,6 +1,7 @@
 // Creates a cron job's runs. A run is created in the transaction that advances the job's record, so each scheduled
 // time gets one run or one recorded skip, whichever leader handles it.
 import type { Service } from "@swarmkit/proto/types";
+import { isStopped } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   type CronRecord,
@@ -42,7 +43,8 @@ export interface CronMoment {
 /** Returns the time of day at which the job is next due. Undefined if it waits for a run to stop, or has no schedule. */
 export function tendCron(moment: CronMoment, service: Service): Millis | undefined {
   const { store, wallNow } = moment;
-  if (!isCronJob(service.spec)) {
+  // Without its record, a job that starts again does not make up for the times that it has missed.
+  if (!isCronJob(service.spec) || isStopped(service.spec)) {
     store.update((transaction) => removeRecord(transaction, cronRecords, service.id));
     return undefined;
   }

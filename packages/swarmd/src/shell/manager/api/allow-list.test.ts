@@ -231,6 +231,7 @@ describe("labels", () => {
     expect(markers.filter((label) => !onService({ [label]: "1" }))).toEqual([
       serviceMarkers.restartDependents,
       serviceMarkers.pod,
+      serviceMarkers.stopped,
       serviceMarkers.unstated,
     ]);
     expect(markers.filter((label) => !onContainer({ [label]: "1" }))).toEqual([
