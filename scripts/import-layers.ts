@@ -485,7 +485,7 @@ export const layers: readonly Layer[] = [
     "hosts/doctor",
     "hosts",
   ),
-  feature("commands/program/completion", "client/contexts", "commands"),
+  feature("commands/program/completion", "client/contexts", "stack", "commands"),
   withPackage(
     feature(
       "commands/program",

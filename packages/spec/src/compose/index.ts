@@ -1,5 +1,6 @@
 // Loads, validates and prints Compose files, and converts them to swarm specs.
 export { fromSwarm } from "./convert/from-swarm.ts";
+export { toServiceName } from "./convert/names.ts";
 export { toStack } from "./convert/stack.ts";
 export type {
   BindSource,
@@ -11,7 +12,12 @@ export type {
   StackVolume,
 } from "./convert/types.ts";
 export type { FileAnswer, Loading } from "./load/files.ts";
-export { type LoadedProject, loadProject } from "./load/project.ts";
+export {
+  findProjectName,
+  type LoadedProject,
+  loadProject,
+  type ProjectOptions,
+} from "./load/project.ts";
 export { formatPlace, type Place } from "./source/place.ts";
 export { type Problem, Problems } from "./source/problems.ts";
 export { readYaml } from "./source/read-yaml.ts";

@@ -342,8 +342,22 @@ export const nouns: readonly Noun[] = [
   },
 ];
 
+/** The top-level commands that act on the Compose project in the working directory. */
+export const projectVerbs: readonly Verb[] = [
+  verb("deploy", async () => (await import("./project/deploy.ts")).projectDeploy),
+  verb("exec", async () => (await import("./project/exec.ts")).projectExec),
+  verb("logs", async () => (await import("./project/logs.ts")).projectLogs),
+  verb("ps", async () => (await import("./project/ps.ts")).projectPs),
+  verb("restart", async () => (await import("./project/restart.ts")).projectRestart),
+  verb("rollback", async () => (await import("./project/rollback.ts")).projectRollback),
+  verb("run", async () => (await import("./project/run.ts")).projectRun),
+  verb("start", async () => (await import("./project/start.ts")).projectStart),
+  verb("stop", async () => (await import("./project/stop.ts")).projectStop),
+];
+
 /** Top-level commands. If a group has the same name, the command runs unless one of the group's verbs follows. */
 export const topLevelVerbs: readonly Verb[] = [
+  ...projectVerbs,
   verb("audit", async () => (await import("./audit.ts")).auditCommand),
   verb("completion", async () => (await import("./completion.ts")).completionCommand),
   verb("doctor", async () => (await import("./doctor.ts")).doctorCommand),

@@ -1,7 +1,7 @@
 // Formats cron jobs, ordinary jobs and runs.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isCurrent, isGlobal, isOfThisRun } from "@swarmkit/spec";
+import { isCurrent, isGlobal, isOfThisRun, isStopped } from "@swarmkit/spec";
 import { showPolicy } from "@swarmkit/spec/policies";
 import type { CronRecord, RunRecord } from "@swarmkit/spec/releases";
 import { cronPolicy, cronZonePolicy } from "@swarmkit/spec/releases";
@@ -29,7 +29,10 @@ export function describeCronJob(
   return {
     id,
     name: spec.annotations.name,
-    schedule: (spec.annotations.labels[cronPolicy.label] ?? "") + (zone === "" ? "" : ` (${zone})`),
+    schedule:
+      (spec.annotations.labels[cronPolicy.label] ?? "") +
+      (zone === "" ? "" : ` (${zone})`) +
+      (isStopped(spec) ? ", stopped" : ""),
     lastAt: last?.startedAt ?? 0,
     result: last?.result ?? "",
     error: last?.error || findPendingError(tasks),

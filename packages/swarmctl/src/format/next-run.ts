@@ -1,4 +1,5 @@
 import type { Service } from "@swarmkit/proto/types";
+import { isStopped } from "@swarmkit/spec";
 import { readLabel } from "@swarmkit/spec/labels";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { cronPolicy, cronZonePolicy, findNextRun, isCronJob } from "@swarmkit/spec/releases";
@@ -8,7 +9,7 @@ import { formatRelative } from "./time.ts";
 /** Shows the time in the job's zone, so that a mistake in the expression is easy to see. */
 export function describeNextRun({ spec }: Service, nowMs: number): string {
   const nextAt = findNextRun(spec, nowMs);
-  if (nextAt === undefined) return "";
+  if (nextAt === undefined || isStopped(spec)) return "";
   const zone = readPolicy(cronZonePolicy, spec);
   // The Swedish format is ISO 8601 with a space.
   const local = new Date(nextAt).toLocaleString("sv", { timeZone: zone });

@@ -189,7 +189,8 @@ async function findObject<T>(wanted: string, source: Source<T>): Promise<T> {
 
 /** Builds a not-found error that suggests the closest existing name. */
 export function notFound(kind: ObjectKind, wanted: string, names: readonly string[]): CliError {
-  const near = suggest(wanted, names);
+  // The user may have left out the name of the stack.
+  const near = names.find((name) => name.endsWith(`_${wanted}`)) ?? suggest(wanted, names);
   return new CliError("not-found", {
     what: `${kind} ${wanted} not found`,
     why: "no name, ID or ID prefix matches",

@@ -9,6 +9,7 @@ import { identifyUser, warnOfExpiry } from "../operations/caller-rights.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../operations/command/define-command.ts";
 import type { LocalImage } from "../operations/images/push-image.ts";
+import { tellSwarm } from "../operations/name-swarm.ts";
 import { tellRisks } from "../operations/risks.ts";
 import { keepAdoptedImages } from "./adopt/adopted-images.ts";
 import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
@@ -43,6 +44,7 @@ import { type PlanInput, planAllData } from "./plan/plan.ts";
 import { foldStack, unfoldPresent, unfoldStack } from "./plan/pod-parts.ts";
 import { toViewersInput } from "./plan/viewers-plan.ts";
 import { byName, loadPresent, ofStack, type Present } from "./present.ts";
+import { type ScopeFlag, selectServices } from "./project/select-services.ts";
 
 export interface PlanFlags extends FileFlags {
   readonly prune: boolean;
@@ -102,7 +104,11 @@ export const planFlags: FlagRecords<PlanFlags> = {
 };
 
 type PrepareFlags = FlagValues<
-  PlanFlags & { readonly quiet: boolean; readonly dryRun: boolean; readonly adopt: boolean }
+  PlanFlags & {
+    readonly quiet: boolean;
+    readonly dryRun: boolean;
+    readonly adopt: boolean;
+  } & ScopeFlag
 >;
 
 /** The built images exist only until `use` has finished. */
@@ -269,6 +275,8 @@ async function loadStack(
   const files = await loadStackFiles(context, flags, name);
   const { compose, loaded } = files;
   if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
+  if (flags.quiet !== true && (flags.scope || context.outputs.stderr.isTerminal))
+    tellSwarm(context, `Stack ${loaded.project.name}`);
   const problems = new compose.Problems();
   const isLenient = flags.lenient === true;
   const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
@@ -278,19 +286,24 @@ async function loadStack(
   const allowed = isLenient ? omitForbidden(unfolded, await listNodes(), problems) : unfolded;
   const adoption = flags.adopt === true ? await findAdoption(context, written.name) : undefined;
   const kept = await keepAdoptedVolumes(context, allowed, adoption, problems);
-  const parts = await uploadBinds(context, kept, problems, flags.uploadBinds === true);
+  const uploaded = await uploadBinds(context, kept, problems, flags.uploadBinds === true);
   const adopted = adoption && {
     nodeId: adoption.node.id,
     directory: adoption.directory,
     paths: listHostPaths(adoption),
   };
   const options = { files, adopted, isLenient, requested: flags.home };
-  const { note, stack, ...placed } = await placeStack(
-    context,
-    foldStack(parts, written),
-    options,
-    problems,
-  );
+  const {
+    note,
+    stack: whole,
+    ...placed
+  } = await placeStack(context, foldStack(uploaded, written), options, problems);
+  // The home is the whole stack's, whichever services are deployed.
+  const stack = flags.scope?.keys.length
+    ? await selectServices(context, whole, flags.scope, files)
+    : whole;
+  const keys = new Set(unfoldStack(stack).services.map(({ key }) => key));
+  const parts = { ...uploaded, services: uploaded.services.filter(({ key }) => keys.has(key)) };
   const data = await loadData(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });

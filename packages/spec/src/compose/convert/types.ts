@@ -26,6 +26,8 @@ export interface Stack {
   /** Every declared volume, whether cluster or local. */
   readonly declaredVolumes: readonly StackVolume[];
   readonly services: readonly StackService[];
+  /** Set if the user has selected only these of the services in the files. */
+  readonly isPartial?: boolean;
 }
 
 export interface StackVolume {

@@ -72,13 +72,36 @@ export function* loadProject(
   }
 }
 
+/** Reads no more than the name needs. Returns undefined if there are no files, and nothing else names a project. */
+export function* findProjectName(
+  options: ProjectOptions,
+  problems: Problems,
+): Loading<string | undefined> {
+  try {
+    const settled = yield* readingOnce(settle(options, problems, new Budget()));
+    if (settled === undefined) return options.environment["COMPOSE_PROJECT_NAME"] || undefined;
+    return yield* findName(options, { ...settled, problems });
+  } catch (error) {
+    if (!(error instanceof LimitExceeded)) throw error;
+    error.report(problems);
+    return "";
+  }
+}
+
 function* loadWithin(
   budget: Budget,
   options: ProjectOptions,
   problems: Problems,
 ): Loading<LoadedProject | undefined> {
   const settled = yield* settle(options, problems, budget);
-  if (settled === undefined) return undefined;
+  if (settled === undefined) {
+    problems.refuse(undefined, {
+      what: "no Compose file was found",
+      why: `there is no compose.yaml in ${options.folder} or any parent directory`,
+      remedy: "specify one with -f",
+    });
+    return undefined;
+  }
   const { files, folder, loader, origin, read } = settled;
   const name = yield* findName(options, { ...settled, problems });
   const variables = settled.variables.set("COMPOSE_PROJECT_NAME", name);
@@ -178,15 +201,7 @@ function* findFiles(
     variables.lookup("COMPOSE_PATH_SEPARATOR") ?? (isWindowsPath(folder) ? ";" : ":");
   const named = split(variables.lookup("COMPOSE_FILE"), separator);
   if (named.length > 0) return { files: named.map(resolve), origin: "COMPOSE_FILE" };
-  const found = yield* discoverFiles(folder, problems);
-  if (found.length === 0) {
-    problems.refuse(undefined, {
-      what: "no Compose file was found",
-      why: `there is no compose.yaml in ${folder} or any parent directory`,
-      remedy: "specify one with -f",
-    });
-  }
-  return { files: found, origin: "discovery" };
+  return { files: yield* discoverFiles(folder, problems), origin: "discovery" };
 }
 
 function split(text: string | undefined, separator = ","): readonly string[] {

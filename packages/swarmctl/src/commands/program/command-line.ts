@@ -81,7 +81,7 @@ export async function readCommandLine(
   program.version(versionText, "-v, --version", "print the version");
   const found: CommandLine[] = [];
   // Only global flags can precede the verb.
-  const path = withoutFlags(words, knownFlags([]));
+  const path = withoutFlags(words, knownGlobalFlags());
   const leaves = await addCommands(
     program,
     { nouns, verbs: topLevelVerbs },
@@ -222,7 +222,7 @@ function addFlags(
     command.addOption(option);
     const others = (flag.otherNames ?? []).map(flagName);
     for (const name of others) command.addOption(toOption(key, flag, name).hideHelp());
-    if (flag.kind !== "switch" || isNegative(key)) continue;
+    if (flag.kind !== "switch" || isNegative(key) || key.length === 1) continue;
     for (const name of [flagName(key), ...others]) {
       command.addOption(toOption(key, flag, name.replace("--", "--no-")).hideHelp());
     }
@@ -238,6 +238,10 @@ function toOption(key: string, flag: AnyFlag, name: string): Option {
     option.argParser((text, before: readonly string[] = []) => [...before, text]);
   }
   return option;
+}
+
+export function knownGlobalFlags(): KnownFlags {
+  return knownFlags([]);
 }
 
 function knownFlags(leaves: Leaves): KnownFlags {

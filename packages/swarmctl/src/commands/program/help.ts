@@ -5,6 +5,17 @@ import type { Example } from "../../operations/command/define-command.ts";
 
 /** The top-level commands, in the order of the main help. */
 export const commandGroups: Readonly<Record<string, readonly string[]>> = {
+  "Project commands": [
+    "deploy",
+    "ps",
+    "logs",
+    "exec",
+    "run",
+    "restart",
+    "stop",
+    "start",
+    "rollback",
+  ],
   "Common commands": ["up", "stack", "service", "task", "node", "status", "top", "doctor"],
   "Application commands": ["config", "image", "job", "secret"],
   "Network commands": ["certificate", "gateway", "network", "port-forward", "route"],
@@ -16,7 +27,7 @@ export const commandGroups: Readonly<Record<string, readonly string[]>> = {
 
 const getStarted = `Get started:
   sudo swarmctl up --local    Make this host a swarm
-  swarmctl stack deploy       Deploy the Compose file in this directory`;
+  swarmctl deploy             Deploy the Compose file in this directory`;
 
 const epilogue = `Run 'swarmctl COMMAND --help' for the options of a command.
 

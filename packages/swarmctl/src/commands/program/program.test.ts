@@ -93,8 +93,8 @@ describe("usage errors", () => {
 
 test("a Docker command with a different name here suggests its equivalent", async () => {
   const lines = [
-    "run busybox",
-    "ps",
+    "stats",
+    "compose ps",
     "node availability drain a",
     "service stop web",
     "network prune",

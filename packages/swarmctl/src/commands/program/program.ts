@@ -4,8 +4,11 @@ import { findPlace } from "../../client/contexts/find-place.ts";
 import { reportError } from "../../client/report-error.ts";
 import { toPrintable, toPrintableLines } from "../../format/printable.ts";
 import { connectLater } from "../../operations/command/connect-later.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import type { World } from "../../operations/command/world.ts";
-import { type CommandLine, readCommandLine } from "./command-line.ts";
+import { adaptComposeLine } from "../project/compose-habits.ts";
+import { expandShortNames } from "../project/short-names.ts";
+import { type CommandLine, knownGlobalFlags, readCommandLine } from "./command-line.ts";
 
 /** Runs the arguments after the program name and returns the exit code. Never throws. */
 export async function runProgram(words: readonly string[], given: World): Promise<number> {
@@ -17,7 +20,8 @@ export async function runProgram(words: readonly string[], given: World): Promis
   }
   let command = "";
   try {
-    const line = await readCommandLine(words, world.columns);
+    const adapted = await adaptComposeLine(words, knownGlobalFlags(), world);
+    const line = await readCommandLine(adapted, world.columns);
     if (line.kind === "help") {
       world.writeOutput(line.text);
       return 0;
@@ -57,32 +61,30 @@ function withPrintableText(world: World): World {
 }
 
 async function runCommand(
-  { command, input, globals, notes }: CommandLine & { readonly kind: "run" },
+  line: CommandLine & { readonly kind: "run" },
   world: World,
 ): Promise<void> {
+  const { command, input, globals, notes } = line;
   // --quiet also suppresses notes about the flags.
   if (input.flags["quiet"] !== true) {
     for (const note of notes) world.writeError(`Note: ${toPrintable(note)}\n`);
   }
   const client = connectLater(world, globals);
   try {
-    await command.run(
-      {
-        ...world,
-        client,
-        connectAgain: () =>
-          connectLater({ ...world, signal: new AbortController().signal }, globals),
-        write: (text) => world.writeOutput(text),
-        widthMax: world.outputs.stdout.isTerminal ? world.columns : Infinity,
-        findPlace: () => findPlace(globals, world),
-        tell: (text) => world.writeError(text),
-        nowMs: world.now(),
-        timeoutMs: globals.timeout,
-        resolvesNames: globals.noResolve !== true,
-        acceptedRisks: globals.acceptRisk,
-      },
-      input,
-    );
+    const context: CommandContext = {
+      ...world,
+      client,
+      connectAgain: () => connectLater({ ...world, signal: new AbortController().signal }, globals),
+      write: (text) => world.writeOutput(text),
+      widthMax: world.outputs.stdout.isTerminal ? world.columns : Infinity,
+      findPlace: () => findPlace(globals, world),
+      tell: (text) => world.writeError(text),
+      nowMs: world.now(),
+      timeoutMs: globals.timeout,
+      resolvesNames: globals.noResolve !== true,
+      acceptedRisks: globals.acceptRisk,
+    };
+    await command.run(context, await expandShortNames(context, line));
   } finally {
     client.close();
   }

@@ -5,36 +5,25 @@ import { suggestFlag } from "./suggest-flag.ts";
 
 const severalNames = "with several names; objects in use are not removed";
 
-const deploy = "use 'swarmctl stack deploy' in the directory of your Compose file";
-const stop =
-  "use 'swarmctl service scale NAME=0' to stop a service, or 'swarmctl stack rm STACK' to remove a stack and keep its volumes";
-const restart = "use 'swarmctl service update NAME --force' to replace a service's tasks";
-
 const answers: Readonly<Record<string, string>> = {
-  "swarmctl build": deploy,
-  "swarmctl compose": `${deploy}; 'swarmctl stack --help' lists the other commands`,
-  "swarmctl deploy": deploy,
+  "swarmctl compose": "omit 'compose', as in 'swarmctl ps'; for 'up', use 'swarmctl deploy'",
+  "swarmctl cp": "use 'swarmctl task cp'",
+  "swarmctl kill": "use 'swarmctl stop' or 'swarmctl restart'",
+  "swarmctl ls": "use 'swarmctl stack ls' to list the projects",
+  "swarmctl rm": "use 'swarmctl stack rm STACK' or 'swarmctl service rm NAME'",
   "swarmctl init":
     "use 'sudo swarmctl up --local' for this host, or 'swarmctl up HOST...' over SSH",
   "swarmctl join": "use 'swarmctl up MANAGER NEW-HOST' to add a host",
-  "swarmctl restart": restart,
   "swarmctl scale": "use 'swarmctl service scale NAME=COUNT'",
-  "swarmctl start": deploy,
-  "swarmctl stop": stop,
-  "swarmctl stack restart": restart,
-  "swarmctl stack start": deploy,
-  "swarmctl stack stop": stop,
+  "swarmctl stack restart": "use 'swarmctl restart -p STACK'",
+  "swarmctl stack start": "use 'swarmctl start -p STACK'",
+  "swarmctl stack stop": "use 'swarmctl stop -p STACK'",
   "swarmctl container":
     "use 'swarmctl task ls' to list tasks, or 'docker' on a node to manage its containers",
-  "swarmctl exec": "use 'swarmctl task exec TASK COMMAND' to run a command in a task's container",
   "swarmctl info":
     "use 'swarmctl swarm inspect default' for the swarm and 'swarmctl node ls' for its nodes",
   "swarmctl inspect": "specify the kind of object, as in 'swarmctl service inspect NAME'",
   "swarmctl login": "use 'docker login', then 'swarmctl service create --with-registry-auth'",
-  "swarmctl logs": "use 'swarmctl service logs NAME' to see a service's logs",
-  "swarmctl ps":
-    "use 'swarmctl task ls' for all tasks, or 'swarmctl service ps NAME' for one service",
-  "swarmctl run": "use 'swarmctl service create' to run containers as a service",
   "swarmctl stats": "use 'swarmctl task stats' to see the resource usage of tasks",
   "swarmctl network connect": "attach a service with 'swarmctl service create --network'",
   "swarmctl network disconnect":
@@ -42,10 +31,25 @@ const answers: Readonly<Record<string, string>> = {
   "swarmctl network prune": `use 'swarmctl network rm' ${severalNames}`,
   "swarmctl node availability": "use 'swarmctl node update NODE --availability'",
   "swarmctl node label": "use 'swarmctl node update NODE --label-add'",
-  "swarmctl service restart": "use 'swarmctl service update NAME --force' to replace its tasks",
-  "swarmctl service start": "use 'swarmctl service scale NAME=1'",
-  "swarmctl service stop": "use 'swarmctl service scale NAME=0'",
+  "swarmctl service restart": "use 'swarmctl restart NAME'",
+  "swarmctl service start": "use 'swarmctl start NAME'",
+  "swarmctl service stop": "use 'swarmctl stop NAME'",
   "swarmctl volume prune": `use 'swarmctl volume rm' ${severalNames}`,
+};
+
+const gracePeriod = "set stop_grace_period in the Compose file";
+const forwardPort = "use 'swarmctl port-forward' to reach a port of the service";
+
+/** Compose's flags that the project commands lack. */
+const flagAnswers: Readonly<Record<string, string>> = {
+  "swarmctl deploy --force-recreate": "deploy without it, then run 'swarmctl restart'",
+  "swarmctl deploy --scale": "deploy without it, then run 'swarmctl service scale NAME=COUNT'",
+  "swarmctl restart -t": gracePeriod,
+  "swarmctl stop -t": gracePeriod,
+  "swarmctl run --build": "run 'swarmctl deploy SERVICE' first",
+  "swarmctl run -p": forwardPort,
+  "swarmctl run --service-ports": forwardPort,
+  "swarmctl run -d": "use 'swarmctl exec -d', or 'swarmctl job run' for a job",
 };
 
 /** The command that a parse error refers to. */
@@ -68,7 +72,11 @@ export function explainCommanderError(error: CommanderError, about: Complained):
     near === undefined ? help : `did you mean ${near}?`;
   switch (error.code) {
     case "commander.unknownOption":
-      return usageError(complaint, `'${path}' has no such flag`, offer(suggestFlag(word, about)));
+      return usageError(
+        complaint,
+        `'${path}' has no such flag`,
+        flagAnswers[`${path} ${word}`] ?? offer(suggestFlag(word, about)),
+      );
     case "commander.unknownCommand":
       return usageError(
         complaint,

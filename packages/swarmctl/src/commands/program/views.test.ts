@@ -24,6 +24,9 @@ const files = new Map([
 const releaseCommands =
   /^job |^service (?:history|pause|promote|rebalance|resume)|^stack (?:history|rollback)/;
 
+/** The small swarm's services are in no stack, so these commands run outside the project. */
+const usesFullNames = /^(?:exec|logs|ps|restart|rollback|run|start|stop)$/;
+
 const views: readonly (readonly [string, string, RunOptions])[] = [
   ["On a terminal of 160 columns", "", onTerminal(160)],
   ["On a terminal of 80 columns", "", onTerminal(80)],
@@ -42,7 +45,7 @@ function chooseHandlers(words) {
   if (words.startsWith("backup ")) return smallBackups();
   if (/^(?:cluster token |user |login-rule |node-group |notify |web link|whoami)/.test(words))
     return smallTeam;
-  if (words === "service run" || words === "task debug") return smallOneOffs();
+  if (["run", "service run", "task debug"].includes(words)) return smallOneOffs();
   if (words === "stack resources" || words === "stack release") return withClaim;
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
@@ -58,7 +61,7 @@ test.each(await listCommands())(
       if (flags !== "" && command.flags["format"] === undefined) continue;
       const run = await runSwarmctl(line + flags, {
         handlers: chooseHandlers(words),
-        files: new Map(files),
+        files: new Map(usesFullNames.test(words) ? [] : files),
         ...options,
       });
       const errors = run.stderr.replace(/^(?=.)/gm, "stderr: ").replaceAll("\u001b", "<ESC>");

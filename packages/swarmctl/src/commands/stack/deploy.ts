@@ -24,6 +24,7 @@ import { findReverts } from "../../stack/plan/find-reverts.ts";
 import { formatLines, formatPlan } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
+import { describeScope } from "../../stack/project/select-services.ts";
 import { findDeclaredVolumes, findNewImageVolumes, listReplacements } from "./anonymous-volumes.ts";
 import { showStackTasks } from "./show-tasks.ts";
 import { Takeover } from "./take-over.ts";
@@ -80,7 +81,9 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
-      const message = flags.message ?? toMessage(await context.describeCommit(prepared.input.dir));
+      const message =
+        flags.message ??
+        toMessage(describeScope(await context.describeCommit(prepared.input.dir), flags));
       const specs = listPlannedSpecs(prepared);
       const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
         applyPlan(

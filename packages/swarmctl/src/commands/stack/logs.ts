@@ -3,6 +3,7 @@ import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
 import { type LogSearch, needsSearch, showLogSearch } from "../../cli/print/show-log-search.ts";
 import { showServiceLogs } from "../../cli/print/show-logs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { chooseStack } from "../../stack/project/find-project.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackLogs: AnyCommand = defineCommand<LogFlags>({
@@ -11,9 +12,10 @@ export const stackLogs: AnyCommand = defineCommand<LogFlags>({
     ["Follow the logs of all services", "swarmctl stack logs --follow shop"],
     ["Search the last two hours", "swarmctl stack logs --since 2h --grep 'order 1234' shop"],
   ],
-  argument: { name: "stack" },
+  moreArguments: [{ name: "stack" }],
   flags: logFlags,
-  async run(context, { names: [stack], flags }) {
+  async run(context, { more: [name], flags }) {
+    const stack = await chooseStack(context, name);
     const services = await findStackServices(context, stack);
     const serviceIds = services.map(({ id }) => id);
     const notFound = services.length === 0 ? stackNotFound(stack) : undefined;

@@ -8,12 +8,14 @@ import { readSwarm } from "../../client/load-state.ts";
 import { submit } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { tellSwarm } from "../../operations/name-swarm.ts";
 import { loadWayBack } from "../../operations/service/load-way-back.ts";
 import { StackWait } from "../../stack/apply/stack-wait.ts";
 import { isMixed, judgeHistory } from "../../stack/history/judge-revisions.ts";
 import { recordPromotion } from "../../stack/history/record-revision.ts";
 import { loadStackHistory } from "../../stack/history/stack-history.ts";
 import { loadPresent, nameOf } from "../../stack/present.ts";
+import { chooseStack } from "../../stack/project/find-project.ts";
 import { findStackServices } from "./find-stack.ts";
 
 interface Flags extends WaitFlags {
@@ -22,7 +24,7 @@ interface Flags extends WaitFlags {
 
 export const stackPromote: AnyCommand = defineCommand<Flags>({
   summary: "Promote the canaries of all services of a stack, and update their remaining tasks",
-  argument: { name: "stack" },
+  moreArguments: [{ name: "stack" }],
   flags: {
     force: {
       kind: "switch",
@@ -30,7 +32,9 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
     },
     ...waitFlags,
   },
-  async run(context, { names: [stack], flags }) {
+  async run(context, { more: [name], flags }) {
+    const stack = await chooseStack(context, name);
+    if (name === undefined && flags.quiet !== true) tellSwarm(context, `Stack ${stack}`);
     const { client } = context;
     const held = await findPromotable(context, stack);
     const [serviceId = "", ...otherServiceIds] = held.map(({ id }) => id);

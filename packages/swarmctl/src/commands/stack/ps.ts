@@ -1,14 +1,16 @@
 import { CliError } from "../../base/errors.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../../cli/print/list-tasks.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { chooseStack } from "../../stack/project/find-project.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackPs: AnyCommand = defineCommand<TaskListFlags>({
   summary: "List the tasks of a stack and their errors",
   examples: [["Show where the tasks of a stack run", "swarmctl stack ps shop"]],
-  argument: { name: "stack" },
+  moreArguments: [{ name: "stack" }],
   flags: taskListFlags,
-  async run(context, { names: [stack], flags }) {
+  async run(context, { more: [name], flags }) {
+    const stack = await chooseStack(context, name);
     const services = await findStackServices(context, stack);
     if (services.length === 0) {
       const remedy = "run 'swarmctl stack ls' to list stacks";

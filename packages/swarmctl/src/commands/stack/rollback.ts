@@ -4,11 +4,13 @@ import { type AnyCommand, defineCommand } from "../../operations/command/define-
 import { type MessageFlag, messageFlag } from "../../operations/history/messages.ts";
 import { forceFlag } from "../../operations/history/obstacles.ts";
 import { revisionFlag } from "../../operations/history/revision-flag.ts";
+import { tellSwarm } from "../../operations/name-swarm.ts";
 import { showRisks } from "../../operations/risks.ts";
 import { describeStep } from "../../stack/history/plan-rollback.ts";
 import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts";
 import { formatLines } from "../../stack/plan/format-plan.ts";
 import { nameOf } from "../../stack/present.ts";
+import { chooseStack } from "../../stack/project/find-project.ts";
 
 interface Flags extends MessageFlag, WaitFlags, YesFlag {
   readonly to: number;
@@ -22,7 +24,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     ["Preview a rollback", "swarmctl stack rollback shop --dry-run"],
     ["Return to the previous revision", "swarmctl stack rollback shop"],
   ],
-  argument: { name: "stack" },
+  moreArguments: [{ name: "stack" }],
   flags: {
     to: {
       ...revisionFlag,
@@ -34,7 +36,9 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     ...yesFlag,
     ...waitFlags,
   },
-  async run(context, { names: [stack], flags }) {
+  async run(context, { more: [name], flags }) {
+    const stack = await chooseStack(context, name);
+    if (name === undefined && flags.quiet !== true) tellSwarm(context, `Stack ${stack}`);
     const rollback = await prepareRollback(context, stack, flags);
     const { revision, steps } = rollback;
     const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };

@@ -1,5 +1,5 @@
 import type { Service } from "@swarmkit/proto/types";
-import { isGlobal } from "@swarmkit/spec";
+import { isGlobal, isStopped } from "@swarmkit/spec";
 import {
   adviseOnPause,
   chooseTask,
@@ -8,6 +8,7 @@ import {
   type TaskFacts,
 } from "@swarmkit/spec/problems";
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
@@ -67,6 +68,11 @@ async function loadEffect({ client }: CommandContext, { id }: Service): Promise<
 function noTasks(name: string, { nodes, service, wayBack }: Omit<TaskFacts, "siblings">): CliError {
   const constraints = service?.spec.task.placement?.constraints ?? [];
   const what = `service ${name} has no tasks`;
+  if (service !== undefined && isStopped(service.spec)) {
+    const stack = stackOf(service);
+    const remedy = `run 'swarmctl start ${stack ? `-p ${stack} ` : ""}${name}'`;
+    return new CliError("not-found", { what, why: "it is stopped", remedy });
+  }
   if (service !== undefined && isCronJob(service.spec)) {
     const remedy = `run 'swarmctl job ls ${name}' to see its runs`;
     return new CliError("not-found", { what, why: "it is a cron job", remedy });

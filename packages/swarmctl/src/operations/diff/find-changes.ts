@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { isSameTag, shortenImageName } from "@swarmkit/spec";
+import { isSameTag, isStopped, shortenImageName, toStarted } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { isPod, type ServicePart, splitService } from "@swarmkit/spec/pods";
 import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
@@ -54,6 +54,10 @@ const keys: readonly (readonly [path: string, key: string])[] = [
 ];
 
 export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
+  if (isStopped(before) !== isStopped(after)) {
+    const { fields, replacesTasks } = findChanges(toStarted(before), toStarted(after));
+    return { fields: [isStopped(after) ? "stops" : "starts again", ...fields], replacesTasks };
+  }
   const whole = findOwnChanges(before, after);
   if (whole.fields.length === 0 || !(isPod(before.task) || isPod(after.task))) return whole;
   const [old, present] = [splitService(before), splitService(after)];

@@ -2,6 +2,7 @@
 
 import { findRecord, listRecordsOf } from "@swarmkit/proto/records";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { toStarted } from "@swarmkit/spec";
 import {
   describeCurrent,
   digestRevision,
@@ -43,7 +44,7 @@ export async function loadServiceHistory(
     {
       ...describeCurrent(service, last?.record),
       isUnreleased: isUpdateHeld(service),
-      spec: service.spec,
+      spec: toStarted(service.spec),
     },
   ];
 }

@@ -1,6 +1,6 @@
 // Finds the files that an update discards because their anonymous volume belongs to a task, and not to its replica.
 
-import type { Finding, Mount, ServiceSpec, Task } from "@swarmkit/proto/types";
+import type { Finding, Mount, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { adviseProtection, nameRisk, unmarkAdvice } from "@swarmkit/spec/admission";
 import { type Binding, bindingsOf, meantBy, protectsData, roleOf } from "@swarmkit/spec/data-model";
 import { protectDataPolicy } from "@swarmkit/spec/data-policies";
@@ -11,7 +11,9 @@ import { splitMark } from "@swarmkit/spec/pods";
 import { isSameVersion } from "@swarmkit/spec/releases";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { readSwarm } from "../../client/load-state.ts";
+import { serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../command/context.ts";
+import { printFindings } from "../print-findings.ts";
 import type { Risk } from "../risks.ts";
 import { type Sample, sampleImageVolumes, toUnaskedWarning } from "./check-image-volumes.ts";
 import { type ImageVolume, isEmptyVolume, keepsVolumes } from "./image-volumes.ts";
@@ -100,6 +102,32 @@ export async function findHiddenFiles(
   if (names.length === 0) return [];
   const { risks } = await findDiscards(context, [change], { canCancel: true });
   return risks.filter(({ risk = "" }) => names.includes(risk));
+}
+
+/**
+ * Returns the risks of ending the services' tasks for a user who expects their files to stay. Empty volumes count too,
+ * because a program such as Redis writes its data as it stops.
+ */
+export async function findUnkeptVolumes(
+  context: CommandContext,
+  services: readonly Service[],
+): Promise<readonly Risk[]> {
+  const sample = await sampleImageVolumes(context, services.map(serviceName), { isThorough: true });
+  return services.flatMap(({ id, spec }) => {
+    const { name } = spec.annotations;
+    if (sample.unasked.some((task) => task.serviceId === id && !keepsVolumes(task)))
+      printFindings(context, [toUnaskedWarning(name)]);
+    const own = sample.volumes.filter(({ task }) => task.serviceId === id);
+    return [...Map.groupBy(own, toTarget)]
+      .filter(([target]) => roleOf(spec, { target }) !== "scratch")
+      .map(([target, volumes]) => ({
+        reason: `this discards the files in ${describeAnonymous(name, target)}`,
+        remedy: volumes.every(({ task }) => keepsVolumes(task))
+          ? adviseProtected(volumes, false)
+          : adviseProtection(spec, "to keep them, first").remedy,
+        risk: nameDrop(name, target),
+      }));
+  });
 }
 
 async function hasUnkeptVolumes(context: CommandContext, spec: ServiceSpec): Promise<boolean> {

@@ -50,6 +50,9 @@ export async function applyPlan(
     message,
     specs,
     isDetached: options.isDetached,
+    only: prepared.input.stack.isPartial
+      ? prepared.plan.services.map(({ wanted }) => wanted.name)
+      : undefined,
   };
   await withRevision(context, change, async (lease, present) => {
     await prepared.recordHome?.();

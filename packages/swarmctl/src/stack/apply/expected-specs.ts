@@ -1,7 +1,7 @@
 // A deployment plans again after each stage, and a new plan would undo whatever a user has changed since the first one.
 // This module tells such a change from the work of this deployment, of a concurrent one, or of the managers.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { modeOf } from "@swarmkit/spec";
+import { isStopped, modeOf } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { isUndecided } from "@swarmkit/spec/releases";
 import { findFailureAction } from "@swarmkit/spec/update-rules";
@@ -79,8 +79,10 @@ export class ExpectedSpecs {
       findFailureAction(seen, this.#input.present.cluster) === "ROLLBACK" &&
       seen.updateStatus?.state !== "COMPLETED";
     if (mayRollBack && service.updateStatus?.state.startsWith("ROLLBACK")) return true;
-    return [...(seen && !this.#isReasserted(service) ? [seen.spec] : []), ...specs].some((spec) =>
-      isSameRelease({ specs: [spec] }, [service.spec], { comparesReplicas: true }),
+    return [...(seen && !this.#isReasserted(service) ? [seen.spec] : []), ...specs].some(
+      (spec) =>
+        isStopped(spec) === isStopped(service.spec) &&
+        isSameRelease({ specs: [spec] }, [service.spec], { comparesReplicas: true }),
     );
   }
 

@@ -1,5 +1,6 @@
 // Compares a stack's services with the revisions in its history.
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { toStarted } from "@swarmkit/spec";
 import { judgeServices } from "@swarmkit/spec/deployments";
 import { isUndecided, isUpdateHeld, type RevisionOutcome } from "@swarmkit/spec/releases";
 import { findChanges } from "../../operations/diff/find-changes.ts";
@@ -7,8 +8,9 @@ import { byName, nameOf, ofStack, type Present } from "../present.ts";
 import { followNetworks, resolvePlaceholders } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";
 
+/** Whether a service is stopped is not part of a revision. */
 export function specsOf({ services }: Present, stack: string): readonly ServiceSpec[] {
-  return ofStack(services, stack).map(({ spec }) => spec);
+  return ofStack(services, stack).map(({ spec }) => toStarted(spec));
 }
 
 /** Returns one entry for each service that differs, such as `shop_web: image web:1 → web:2`. */
@@ -30,7 +32,7 @@ export function describeDifferences(
   ].sort();
 }
 
-/** Forced restarts do not make the stack a different release, and neither does scaling it by hand. */
+/** Forced restarts do not make the stack a different release, and neither does stopping it or scaling it by hand. */
 export function isSameRelease(
   { specs }: Pick<StackRevision, "specs">,
   current: readonly ServiceSpec[],
@@ -43,7 +45,8 @@ export function isSameRelease(
   });
   return (
     specs !== undefined &&
-    describeDifferences(specs.map(neutral), current.map(neutral)).length === 0
+    describeDifferences(specs.map(toStarted).map(neutral), current.map(toStarted).map(neutral))
+      .length === 0
   );
 }
 

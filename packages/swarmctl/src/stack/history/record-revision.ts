@@ -38,6 +38,8 @@ export interface Change extends LeaseTerms {
   /** The specs that the stack's services are to have. */
   readonly specs: readonly ServiceSpec[];
   readonly isDetached: boolean;
+  /** The names of the services that the change is limited to. Undefined if it covers the whole stack. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** With the swarm and the history as the change has found them. */
@@ -190,7 +192,8 @@ async function recordAfter(
   const target = { client, stack, networks: present.networks };
   const [specs, planned] = [specsOf(present, stack), resolvePlaceholders(change.specs, present)];
   const isUnreleased = hasHeldService(present, stack);
-  const outcome = failure ?? (isDetached ? "in progress" : isUnreleased ? "held" : "deployed");
+  const outcome =
+    failure ?? (isDetached ? "in progress" : isUnreleased ? "held" : judgeOthers(change, present));
   const last = history.at(-1);
   const latest = last && { ...last, specs: last.specs && resolvePlaceholders(last.specs, present) };
   const add = async (summary: string): Promise<void> => {
@@ -207,6 +210,8 @@ async function recordAfter(
       await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false, specs });
     }
     if (message !== "") await describeServices(context, { ...change, specs: planned }, present);
+  } else if (change.only && hasOtherRollback(change.only, present, stack)) {
+    return;
   } else if (latest && outcome === "deployed" && wasUndone(latest, present, stack)) {
     await add(`none; supersedes revision ${latest.number}`);
   } else if (outcome === "deployed" && (await hasOpenRollback(context, present, stack))) {
@@ -219,6 +224,20 @@ async function recordAfter(
   ) {
     await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false });
   }
+}
+
+/** A revision has the specs of all services, so it is no better than those that the change has left alone. */
+function judgeOthers({ only, stack }: Change, present: Present): RevisionOutcome {
+  if (only === undefined) return "deployed";
+  const services = present.services.filter((service) => !only.includes(nameOf(service)));
+  return judgeStack({ ...present, services }, stack);
+}
+
+/** Finding one service unchanged does not mean that the user has given up the version that another has failed with. */
+function hasOtherRollback(only: readonly string[], { services }: Present, stack: string): boolean {
+  return ofStack(services, stack).some(
+    (it) => !only.includes(nameOf(it)) && it.updateStatus?.state.startsWith("ROLLBACK"),
+  );
 }
 
 /** A failed revision has the specs that its rollbacks have left, so a stack that runs those does not vindicate it. */

@@ -2,11 +2,13 @@
 // need them.
 export {
   Budget,
+  findProjectName,
   formatPlace,
   formatProject,
   fromSwarm,
   loadProject,
   Problems,
   readYaml,
+  toServiceName,
   toStack,
 } from "@swarmkit/spec/compose";

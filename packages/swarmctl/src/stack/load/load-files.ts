@@ -1,5 +1,5 @@
 // Loads the Compose files given on the command line.
-import type { FileAnswer, LoadedProject, Loading } from "@swarmkit/spec/compose";
+import type { FileAnswer, LoadedProject, Loading, ProjectOptions } from "@swarmkit/spec/compose";
 import { decodeLeniently, notText } from "../../base/parse/decode-text.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
@@ -7,6 +7,8 @@ import { reportProblems } from "../check/report-problems.ts";
 import { type FileFlags, filesOf } from "./file-flags.ts";
 
 export type Compose = typeof import("./compose.ts");
+
+export type FileContext = Pick<CommandContext, "dir" | "environment" | "findFile" | "readInput">;
 
 export interface StackFiles {
   readonly compose: Compose;
@@ -24,16 +26,7 @@ export async function loadStackFiles(
 ): Promise<StackFiles> {
   const compose = await import("./compose.ts");
   const problems = new compose.Problems();
-  const options = {
-    name,
-    files: filesOf(flags),
-    folder: context.dir,
-    keepsVariables,
-    projectFolder: flags.projectDirectory,
-    envFiles: flags.envFile ?? [],
-    profiles: flags.profile ?? [],
-    environment: context.environment,
-  };
+  const options = { ...toProjectOptions(context, flags), name, keepsVariables };
   const pathVariables = new Set<string>();
   const loaded = await carryOut(compose.loadProject(options, problems), async (path) => {
     const file = await readText(context, path);
@@ -47,7 +40,21 @@ export async function loadStackFiles(
   return { compose, loaded, pathVariables };
 }
 
-async function carryOut<T>(
+export function toProjectOptions(
+  context: FileContext,
+  flags: FlagValues<FileFlags>,
+): ProjectOptions {
+  return {
+    files: filesOf(flags),
+    folder: context.dir,
+    projectFolder: flags.projectDirectory,
+    envFiles: flags.envFile ?? [],
+    profiles: flags.profile ?? [],
+    environment: context.environment,
+  };
+}
+
+export async function carryOut<T>(
   loading: Loading<T>,
   read: (path: string) => Promise<FileAnswer>,
 ): Promise<T> {
@@ -56,7 +63,7 @@ async function carryOut<T>(
   return step.value;
 }
 
-async function readText(context: CommandContext, path: string): Promise<FileAnswer> {
+export async function readText(context: FileContext, path: string): Promise<FileAnswer> {
   const found =
     path === "-"
       ? { ok: true as const, bytes: await context.readInput("-", "compose") }

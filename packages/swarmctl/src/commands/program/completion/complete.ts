@@ -19,6 +19,7 @@ import {
   isCalled,
   type Noun,
   nouns,
+  projectVerbs,
   topLevelVerbs,
   type Verb,
 } from "../../command-tree.ts";
@@ -58,6 +59,8 @@ interface State {
   readonly command?: AnyCommand;
   /** The group whose verbs may follow the command. */
   readonly namesake?: Noun | undefined;
+  /** Whether the command takes the service names from the Compose files. */
+  readonly isOfProject?: boolean;
   /** Number of arguments after the command. */
   readonly argumentCount: number;
   /** The flag whose value comes next. */
@@ -86,7 +89,12 @@ async function step(state: State, word: string): Promise<State> {
   const verbs: readonly Verb[] = (state.namesake ?? state.noun)?.verbs ?? topLevelVerbs;
   const verb = verbs.find((entry) => isCalled(entry, word));
   if (verb !== undefined)
-    return { ...settled, command: await verb.load(), namesake: findNamesake(verb) };
+    return {
+      ...settled,
+      command: await verb.load(),
+      namesake: findNamesake(verb),
+      isOfProject: projectVerbs.includes(verb),
+    };
   const within = state.noun === undefined ? nouns : (state.noun.nouns ?? []);
   const noun = within.find((entry) => isCalled(entry, word));
   if (noun === undefined) throw new Error(`unknown command ${word}`);
@@ -161,7 +169,7 @@ async function ofFlag(
 
 /** Completes a value from its fixed choices or from object names. */
 async function ofValue(
-  { place }: State,
+  { isOfProject, place }: State,
   value: { readonly choices?: readonly string[]; readonly completes?: ObjectKind },
   typed: string,
   world: World,
@@ -169,6 +177,11 @@ async function ofValue(
   if (value.choices !== undefined) return value.choices.map((word) => ({ word }));
   if (value.completes === undefined) return [];
   if (value.completes === "context") return listContexts(world.contexts);
+  if (value.completes === "service" && isOfProject) {
+    const { listServiceKeys } = await import("../../../stack/project/find-project.ts");
+    const keys = await listServiceKeys(world);
+    if (keys !== undefined) return keys.map((word) => ({ word }));
+  }
   const signal = AbortSignal.any([world.signal, AbortSignal.timeout(reachTimeoutMs)]);
   const client = connectLater({ ...world, signal }, { ...place, timeout: timeoutMs }, quietly);
   try {

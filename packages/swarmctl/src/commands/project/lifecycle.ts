@@ -1,0 +1,81 @@
+// What `stop`, `start` and `restart` share: they check every change before the first, and follow `depends_on`.
+
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isCronJob } from "@swarmkit/spec/releases";
+import { dependenciesOf } from "@swarmkit/spec/stack";
+import { wireTexts } from "@swarmkit/spec/text";
+import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { RpcError } from "../../client/rpc-error.ts";
+import { serviceName } from "../../format/names.ts";
+import { checkChanges, throwFirstError } from "../../operations/admission.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
+import { findUnkeptVolumes } from "../../operations/local-data/discarded-volumes.ts";
+import { confirmRisks, needsConsent } from "../../operations/risks.ts";
+import { awaitServices } from "../../operations/service/await-service.ts";
+import { changeService } from "../../operations/service/change-service.ts";
+import { toUpdate } from "../../operations/task-plan.ts";
+import { type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
+
+export type LifecycleFlags = ProjectFlags & WaitFlags;
+
+export const lifecycleFlags: FlagRecords<LifecycleFlags> = { ...waitFlags, ...projectFlags };
+
+interface Transition {
+  /** As in `Stopping service shop_web`. */
+  readonly verb: string;
+  /** The services of a group change together, and the next group waits for them. */
+  readonly groups: readonly (readonly Service[])[];
+  readonly change: (spec: ServiceSpec) => ServiceSpec;
+  /** By default, waits until the services run. */
+  readonly wait?: (changed: readonly Service[]) => Promise<void>;
+}
+
+export async function applyTransition(
+  given: CommandContext,
+  { detach, quiet }: FlagValues<WaitFlags>,
+  transition: Transition,
+): Promise<void> {
+  const { change, groups, verb, wait } = transition;
+  const context = { ...given, acceptedRisks: await review(given, transition) };
+  for (const group of groups) {
+    const changed: Service[] = [];
+    for (const service of group) {
+      if (quiet !== true) context.write(`${verb} service ${serviceName(service)}\n`);
+      changed.push((await changeService(context, service, change)).service ?? service);
+    }
+    if (detach === true) continue;
+    const lasting = changed.filter(({ spec }) => !isCronJob(spec));
+    await (wait?.(changed) ?? awaitServices(context, lasting, { isQuiet: quiet }));
+  }
+}
+
+/** Throws for a refusal, which would otherwise leave the project half changed. Returns the accepted risks. */
+async function review(
+  context: CommandContext,
+  { change, groups }: Transition,
+): Promise<readonly string[]> {
+  const services = groups.flat();
+  const updates = services.map((service) => toUpdate(service, change(service.spec)));
+  const { findings, refusals = [] } = await checkChanges(context.client, updates);
+  // A service that has changed in the meantime is read again.
+  const refusal = refusals.find(({ message }) => !wireTexts.outOfSequence.parse(message));
+  if (refusal !== undefined) throw new RpcError("FAILED_PRECONDITION", refusal.message);
+  throwFirstError(findings.filter((it) => !needsConsent(it)));
+  const losses = await findUnkeptVolumes(context, services);
+  return await confirmRisks(context, [...losses, ...findings.filter(needsConsent)]);
+}
+
+/** Groups the services so that each comes after those that it depends on. A cycle is one group. */
+export function inDependencyOrder(services: readonly Service[]): readonly (readonly Service[])[] {
+  if (services.length === 0) return [];
+  const names = new Set(services.map(serviceName));
+  const { first = [], later = [] } = Object.groupBy(services, ({ spec }) =>
+    dependenciesOf(spec)
+      .keys()
+      .some((name) => names.has(name))
+      ? "later"
+      : "first",
+  );
+  return first.length === 0 ? [later] : [first, ...inDependencyOrder(later)];
+}

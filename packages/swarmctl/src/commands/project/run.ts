@@ -1,0 +1,51 @@
+import { usageError } from "../../base/errors.ts";
+import { serviceName } from "../../format/names.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagRecords,
+} from "../../operations/command/define-command.ts";
+import { tellSwarm } from "../../operations/name-swarm.ts";
+import { type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
+import { serviceRun } from "../service/run.ts";
+import { type AttachFlags, attachFlags, chooseAttachment } from "./attach-flags.ts";
+import { findOneMember, toKey } from "./find-services.ts";
+
+interface Flags extends AttachFlags, ProjectFlags {
+  readonly rm: boolean;
+  readonly noDeps: boolean;
+  readonly quiet: boolean;
+}
+
+// In Compose's `run`, -p publishes a port.
+const { short: _, ...longNameFlag } = projectFlags.projectName;
+
+const flagRecords: FlagRecords<Flags> = {
+  ...attachFlags,
+  rm: { kind: "switch", summary: "remove the task afterwards, which is always done" },
+  noDeps: { kind: "switch", summary: "start no other service, which is never done" },
+  quiet: { kind: "switch", short: "q", summary: "do not print the name of the swarm" },
+  ...projectFlags,
+  projectName: longNameFlag,
+};
+
+export const projectRun: AnyCommand = defineCommand<Flags>({
+  summary: "Run a one-off command with the deployed version of a project's service",
+  examples: [["Run a migration", "swarmctl run --rm web ./manage.py migrate"]],
+  argument: { name: "service", completes: "service" },
+  moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
+  flags: { ...serviceRun.flags, ...flagRecords },
+  async run(context, { names: [name], more, flags }) {
+    const { container, service } = await findOneMember(context, flags, name);
+    if (container !== undefined) {
+      const why = `it is a sidecar of ${toKey(service)}`;
+      throw usageError(`cannot run ${name}`, why, `use 'swarmctl exec ${name} COMMAND'`);
+    }
+    if (flags.quiet !== true) tellSwarm(context, `Service ${serviceName(service)}`);
+    await serviceRun.run(context, {
+      names: [serviceName(service)],
+      more,
+      flags: { ...flags, ...chooseAttachment(context, flags) },
+    });
+  },
+});
