@@ -24,7 +24,7 @@ const forViewers = [
     CheckImages CountTasks FindMissingImages GetCluster GetConfig GetGateway GetNetwork GetNode GetResource GetSecret GetService
     GetTask GetUsage GetVolume ListBackups ListClusters ListConfigs ListEvents ListNetworks ListNodes ListResources
     ListSecrets ListServiceStatuses ListServices ListServicesInPages ListTasks ListTasksInPages ListVolumes
-    ListProblems SearchLogs SubscribeLogs Watch CallEngine`),
+    GetProject ListProblems SearchLogs SubscribeLogs Watch CallEngine`),
 ];
 const forDeployers = [
   ...forViewers,
@@ -32,7 +32,7 @@ const forDeployers = [
     CheckChanges CommitImage CreateConfig CreateExtension CreateNetwork CreateResource CreateSecret CreateService
     FindBlobs MaskOutput PauseUpdate PlanChanges PromoteUpdate PushBlob Rebalance RemoveConfig RemoveImage RemoveNetwork
     RemoveResource RemoveSecret RemoveService RemoveTask ResolveImage RestoreService ResumeUpdate RunBackup RunJob
-    ApplyChanges DebugTask EndOneOff RenewOneOff RunOneOff VerifyBackup
+    ApplyChanges DebugTask EndOneOff RenewOneOff RunOneOff VerifyBackup CheckVariables RevealProject SaveProjectFiles UpdateVariables
     StageService UpdateConfig UpdateResource UpdateSecret UpdateService`),
 ];
 const forAdmins = [

@@ -613,6 +613,12 @@ export const messages: Readonly<Record<string, string>> = {
   CheckRecoveryResponse: `swarmkit.extension.v1.CheckRecoveryResponse
 1 findings Finding repeated
 2 kept_copies string repeated`,
+  CheckVariablesRequest: `swarmkit.extension.v1.CheckVariablesRequest
+1 stack string
+2 variables ProjectVariable repeated`,
+  CheckVariablesResponse: `swarmkit.extension.v1.CheckVariablesResponse
+1 findings Finding repeated
+2 is_change bool`,
   CheckedImage: `swarmkit.extension.v1.CheckedImage
 1 service_id string
 2 container string
@@ -1133,6 +1139,13 @@ export const messages: Readonly<Record<string, string>> = {
 1 node_id string`,
   GetNodeResponse: `docker.swarmkit.v1.GetNodeResponse
 1 node Node`,
+  GetProjectRequest: `swarmkit.extension.v1.GetProjectRequest
+1 stack string`,
+  GetProjectResponse: `swarmkit.extension.v1.GetProjectResponse
+1 variables ProjectVariable repeated
+2 versions ProjectVersion repeated
+3 current_revision uint32
+4 is_outdated bool`,
   GetRecoveryKitRequest: `swarmkit.extension.v1.GetRecoveryKitRequest`,
   GetResourceRequest: `docker.swarmkit.v1.GetResourceRequest
 1 resource_id string`,
@@ -1916,6 +1929,33 @@ export const messages: Readonly<Record<string, string>> = {
   ProcessRaftMessageRequest: `docker.swarmkit.v1.ProcessRaftMessageRequest
 1 message RaftpbMessage`,
   ProcessRaftMessageResponse: `docker.swarmkit.v1.ProcessRaftMessageResponse`,
+  ProjectFile: `swarmkit.extension.v1.ProjectFile
+1 path string
+2 data bytes
+3 is_executable bool`,
+  ProjectFiles: `swarmkit.extension.v1.ProjectFiles
+1 directory string
+2 user_directory string
+3 compose_files string repeated
+4 env_files string repeated
+5 files ProjectFile repeated
+6 profiles string repeated
+7 builds_all bool
+8 uploads_binds bool`,
+  ProjectVariable: `swarmkit.extension.v1.ProjectVariable
+1 name string
+2 file string
+3 value string
+4 is_removed bool
+5 author string
+6 updated_at Timestamp
+7 limit RightsLimit`,
+  ProjectVersion: `swarmkit.extension.v1.ProjectVersion
+1 revision uint32
+2 author string
+3 saved_at Timestamp
+4 limit RightsLimit
+5 digest string`,
   PromoteUpdateRequest: `swarmkit.extension.v1.PromoteUpdateRequest
 1 service_id string
 2 force bool
@@ -2222,6 +2262,13 @@ export const messages: Readonly<Record<string, string>> = {
   ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,
+  RevealProjectRequest: `swarmkit.extension.v1.RevealProjectRequest
+1 stack string
+2 revision uint32`,
+  RevealProjectResponse: `swarmkit.extension.v1.RevealProjectResponse
+1 variables ProjectVariable repeated
+2 version ProjectVersion
+3 data bytes`,
   Revert: `swarmkit.extension.v1.Revert
 1 name string
 2 node_id string
@@ -2249,6 +2296,14 @@ export const messages: Readonly<Record<string, string>> = {
 2 key_ids string repeated
 3 rules string repeated
 4 issued IssuedAccess`,
+  RightsFields: `swarmkit.extension.v1.RightsFields
+1003 limit RightsLimit`,
+  RightsLimit: `swarmkit.extension.v1.RightsLimit
+1 stack string
+2 writers string repeated
+3 routes string repeated
+4 ports string repeated
+5 workers_only bool`,
   RootCA: `docker.swarmkit.v1.RootCA
 1 ca_key bytes
 2 ca_cert bytes
@@ -2283,6 +2338,11 @@ export const messages: Readonly<Record<string, string>> = {
 1 service_id string
 2 process OneOffProcess`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,
+  SaveProjectFilesRequest: `swarmkit.extension.v1.SaveProjectFilesRequest
+1 stack string
+2 revision uint32
+3 data bytes`,
+  SaveProjectFilesResponse: `swarmkit.extension.v1.SaveProjectFilesResponse`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
   ScaleNodeGroupRequest: `swarmkit.extension.v1.ScaleNodeGroupRequest
 1 name string
@@ -2628,6 +2688,12 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 grant UserGrant
 3 version uint64`,
+  UpdateVariablesRequest: `swarmkit.extension.v1.UpdateVariablesRequest
+1 stack string
+2 variables ProjectVariable repeated
+3 is_deployment bool
+4 removes_all bool`,
+  UpdateVariablesResponse: `swarmkit.extension.v1.UpdateVariablesResponse`,
   UpdateVolumeRequest: `docker.swarmkit.v1.UpdateVolumeRequest
 1 volume_id string
 2 volume_version Version

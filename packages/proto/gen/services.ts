@@ -551,6 +551,19 @@ export interface Services {
      */
     readonly ListProblems: Method<"ListProblemsRequest", "ListProblemsResponse", false, false>;
   };
+  /** A client API, served by the leader. */
+  readonly Projects: {
+    /** Describes the project, without values or contents. It is empty if nothing is stored. */
+    readonly GetProject: Method<"GetProjectRequest", "GetProjectResponse", false, false>;
+    /** Returns the values of the variables, or the files of one revision. */
+    readonly RevealProject: Method<"RevealProjectRequest", "RevealProjectResponse", false, false>;
+    /** A dry run of UpdateVariables, for a deployment. */
+    readonly CheckVariables: Method<"CheckVariablesRequest", "CheckVariablesResponse", false, false>;
+    /** Sets and removes variables. The others stay as they are. */
+    readonly UpdateVariables: Method<"UpdateVariablesRequest", "UpdateVariablesResponse", false, false>;
+    /** Stores the files of a revision in the stack's history, and makes them the current ones. They are removed with it. */
+    readonly SaveProjectFiles: Method<"SaveProjectFilesRequest", "SaveProjectFilesResponse", false, false>;
+  };
   /** Changes the set of pushed images. Served by the leader. */
   readonly PushedImages: {
     /**
@@ -842,6 +855,11 @@ export interface Rpcs {
   readonly Rebalance: Services["Placements"]["Rebalance"];
   readonly PlanChanges: Services["Placements"]["PlanChanges"];
   readonly ListProblems: Services["Problems"]["ListProblems"];
+  readonly GetProject: Services["Projects"]["GetProject"];
+  readonly RevealProject: Services["Projects"]["RevealProject"];
+  readonly CheckVariables: Services["Projects"]["CheckVariables"];
+  readonly UpdateVariables: Services["Projects"]["UpdateVariables"];
+  readonly SaveProjectFiles: Services["Projects"]["SaveProjectFiles"];
   readonly CommitImage: Services["PushedImages"]["CommitImage"];
   readonly RemoveImage: Services["PushedImages"]["RemoveImage"];
   readonly ProcessRaftMessage: Services["Raft"]["ProcessRaftMessage"];
@@ -2605,6 +2623,68 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Problems/ListProblems",
       request: "ListProblemsRequest",
       response: "ListProblemsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Projects: {
+    GetProject: {
+      path: "/swarmkit.extension.v1.Projects/GetProject",
+      request: "GetProjectRequest",
+      response: "GetProjectResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RevealProject: {
+      path: "/swarmkit.extension.v1.Projects/RevealProject",
+      request: "RevealProjectRequest",
+      response: "RevealProjectResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    CheckVariables: {
+      path: "/swarmkit.extension.v1.Projects/CheckVariables",
+      request: "CheckVariablesRequest",
+      response: "CheckVariablesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    UpdateVariables: {
+      path: "/swarmkit.extension.v1.Projects/UpdateVariables",
+      request: "UpdateVariablesRequest",
+      response: "UpdateVariablesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    SaveProjectFiles: {
+      path: "/swarmkit.extension.v1.Projects/SaveProjectFiles",
+      request: "SaveProjectFilesRequest",
+      response: "SaveProjectFilesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

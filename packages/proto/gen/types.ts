@@ -1025,6 +1025,18 @@ export interface CheckRecoveryResponse extends Message {
   readonly keptCopies: readonly string[];
 }
 
+/** The variables that a deployment takes from its own environment and env files. */
+export interface CheckVariablesRequest extends Message {
+  readonly stack: string;
+  readonly variables: readonly ProjectVariable[];
+}
+
+/** What storing the variables would do. */
+export interface CheckVariablesResponse extends Message {
+  readonly findings: readonly Finding[];
+  readonly isChange: boolean;
+}
+
 /** The result for one container of a service. */
 export interface CheckedImage extends Message {
   readonly serviceId: string;
@@ -2155,6 +2167,22 @@ export interface GetNodeRequest extends Message {
 /** Returns the requested node. */
 export interface GetNodeResponse extends Message {
   readonly node?: Node | undefined;
+}
+
+/** Names a stack. */
+export interface GetProjectRequest extends Message {
+  readonly stack: string;
+}
+
+/** A viewer gets no variables, limits or digests. */
+export interface GetProjectResponse extends Message {
+  readonly variables: readonly ProjectVariable[];
+  /** In the order in which they were stored. */
+  readonly versions: readonly ProjectVersion[];
+  /** The revision whose files were stored last, even if the history no longer has it. 0 if there is none. */
+  readonly currentRevision: number;
+  /** Whether the history ends with another revision. */
+  readonly isOutdated: boolean;
 }
 
 /** Empty. */
@@ -3835,6 +3863,55 @@ export interface ProcessRaftMessageRequest extends Message {
 /** An empty response. Raft replies are sent as separate messages in the opposite direction. */
 export interface ProcessRaftMessageResponse extends Message {}
 
+/** A Compose file, a label file, a config's file or a seccomp profile. */
+export interface ProjectFile extends Message {
+  readonly path: string;
+  readonly data: Uint8Array;
+  readonly isExecutable: boolean;
+}
+
+/** What a deployment has read from its checkout, apart from variables, secrets and build contexts. */
+export interface ProjectFiles extends Message {
+  /** The project directory and the user's home directory, on the machine that deployed. */
+  readonly directory: string;
+  readonly userDirectory: string;
+  /** In merge order. These paths and the following ones are relative to the project directory, or "-" for standard input. */
+  readonly composeFiles: readonly string[];
+  /** Their contents are stored as variables. */
+  readonly envFiles: readonly string[];
+  readonly files: readonly ProjectFile[];
+  /** The values of --profile, --build and --upload-binds. */
+  readonly profiles: readonly string[];
+  readonly buildsAll: boolean;
+  readonly uploadsBinds: boolean;
+}
+
+/** A variable, or a change to one. */
+export interface ProjectVariable extends Message {
+  readonly name: string;
+  /** The env file that a service or an include names, relative to the project directory. Empty for the project's own variables. */
+  readonly file: string;
+  readonly value: string;
+  /** A removal is remembered, because it also affects what the files deploy. */
+  readonly isRemoved: boolean;
+  /** The leader sets this field and the following ones. */
+  readonly author: string;
+  readonly updatedAt?: Timestamp | undefined;
+  /** Absent if an administrator or the caller wrote the variable. */
+  readonly limit?: RightsLimit | undefined;
+}
+
+/** Describes the stored files of one revision. */
+export interface ProjectVersion extends Message {
+  readonly revision: number;
+  readonly author: string;
+  readonly savedAt?: Timestamp | undefined;
+  /** Absent if an administrator or the caller wrote the files. */
+  readonly limit?: RightsLimit | undefined;
+  /** "sha256:", and the hexadecimal digest of the data's base64 encoding. */
+  readonly digest: string;
+}
+
 /** Identifies a service whose update is held. */
 export interface PromoteUpdateRequest extends Message {
   readonly serviceId: string;
@@ -4545,6 +4622,21 @@ export interface ResumeUpdateRequest extends Message {
   readonly serviceId: string;
 }
 
+/** Selects what to reveal. */
+export interface RevealProjectRequest extends Message {
+  readonly stack: string;
+  /** 0 for the variables. */
+  readonly revision: number;
+}
+
+/** Has either the variables, or a revision's files. */
+export interface RevealProjectResponse extends Message {
+  readonly variables: readonly ProjectVariable[];
+  readonly version?: ProjectVersion | undefined;
+  /** A ProjectFiles message, compressed with gzip. */
+  readonly data: Uint8Array;
+}
+
 /** Names an old copy, and the data that it replaces. */
 export interface Revert extends Message {
   /** A volume's name, or a path of the host. */
@@ -4606,6 +4698,21 @@ export interface RevokeUserResponse extends Message {
   readonly rules: readonly string[];
   /** Unset if the leader does not record who issues access. */
   readonly issued?: IssuedAccess | undefined;
+}
+
+/** Appended to any unary request. The manager serves it as a deployer's, with the rights that the caller and the limit share. */
+export interface RightsFields extends Message {
+  readonly limit?: RightsLimit | undefined;
+}
+
+/** The rights of the deployers who wrote a part of a project. Whoever deploys that part must not use any others. */
+export interface RightsLimit extends Message {
+  readonly stack: string;
+  readonly writers: readonly string[];
+  /** As in UserGrant. */
+  readonly routes: readonly string[];
+  readonly ports: readonly string[];
+  readonly workersOnly: boolean;
 }
 
 /** The swarm's root CA. */
@@ -4687,6 +4794,17 @@ export interface RunOneOffRequest extends Message {
 
 /** Marks a config that is used by the engine and is not exposed to the container. */
 export interface RuntimeTarget extends Message {}
+
+/** The files of a revision. */
+export interface SaveProjectFilesRequest extends Message {
+  readonly stack: string;
+  readonly revision: number;
+  /** As in RevealProjectResponse, and at most 256 KiB. The managers do not read it. */
+  readonly data: Uint8Array;
+}
+
+/** Empty. */
+export interface SaveProjectFilesResponse extends Message {}
 
 /** Empty. */
 export interface SaveSnapshotRequest extends Message {}
@@ -5416,6 +5534,19 @@ export interface UpdateUserRequest extends Message {
   readonly version: number;
 }
 
+/** Changes to variables. */
+export interface UpdateVariablesRequest extends Message {
+  readonly stack: string;
+  readonly variables: readonly ProjectVariable[];
+  /** The values may come from a stale checkout, so the admission rules judge them. */
+  readonly isDeployment: boolean;
+  /** Removes every variable first. An administrator's request also forgets the replaced values and secrets. */
+  readonly removesAll: boolean;
+}
+
+/** Empty. */
+export interface UpdateVariablesResponse extends Message {}
+
 /** Specifies an update to a volume. */
 export interface UpdateVolumeRequest extends Message {
   readonly volumeId: string;
@@ -5779,6 +5910,8 @@ export interface MessageTypes {
   readonly CheckImagesResponse: CheckImagesResponse;
   readonly CheckRecoveryRequest: CheckRecoveryRequest;
   readonly CheckRecoveryResponse: CheckRecoveryResponse;
+  readonly CheckVariablesRequest: CheckVariablesRequest;
+  readonly CheckVariablesResponse: CheckVariablesResponse;
   readonly CheckedImage: CheckedImage;
   readonly ChooseCopyRequest: ChooseCopyRequest;
   readonly ClearMovesRequest: ClearMovesRequest;
@@ -5926,6 +6059,8 @@ export interface MessageTypes {
   readonly GetNetworkResponse: GetNetworkResponse;
   readonly GetNodeRequest: GetNodeRequest;
   readonly GetNodeResponse: GetNodeResponse;
+  readonly GetProjectRequest: GetProjectRequest;
+  readonly GetProjectResponse: GetProjectResponse;
   readonly GetRecoveryKitRequest: GetRecoveryKitRequest;
   readonly GetResourceRequest: GetResourceRequest;
   readonly GetResourceResponse: GetResourceResponse;
@@ -6126,6 +6261,10 @@ export interface MessageTypes {
   readonly PrivilegesSeccompOpts: PrivilegesSeccompOpts;
   readonly ProcessRaftMessageRequest: ProcessRaftMessageRequest;
   readonly ProcessRaftMessageResponse: ProcessRaftMessageResponse;
+  readonly ProjectFile: ProjectFile;
+  readonly ProjectFiles: ProjectFiles;
+  readonly ProjectVariable: ProjectVariable;
+  readonly ProjectVersion: ProjectVersion;
   readonly PromoteUpdateRequest: PromoteUpdateRequest;
   readonly ProxySettings: ProxySettings;
   readonly PublishLogsMessage: PublishLogsMessage;
@@ -6220,6 +6359,8 @@ export interface MessageTypes {
   readonly ResumeRecoveryRequest: ResumeRecoveryRequest;
   readonly ResumeRecoveryResponse: ResumeRecoveryResponse;
   readonly ResumeUpdateRequest: ResumeUpdateRequest;
+  readonly RevealProjectRequest: RevealProjectRequest;
+  readonly RevealProjectResponse: RevealProjectResponse;
   readonly Revert: Revert;
   readonly RevertCopyRequest: RevertCopyRequest;
   readonly RevertCopyResponse: RevertCopyResponse;
@@ -6227,6 +6368,8 @@ export interface MessageTypes {
   readonly RevokeJoinTokenResponse: RevokeJoinTokenResponse;
   readonly RevokeUserRequest: RevokeUserRequest;
   readonly RevokeUserResponse: RevokeUserResponse;
+  readonly RightsFields: RightsFields;
+  readonly RightsLimit: RightsLimit;
   readonly RootCA: RootCA;
   readonly RootRotation: RootRotation;
   readonly RouteStatus: RouteStatus;
@@ -6235,6 +6378,8 @@ export interface MessageTypes {
   readonly RunJobRequest: RunJobRequest;
   readonly RunOneOffRequest: RunOneOffRequest;
   readonly RuntimeTarget: RuntimeTarget;
+  readonly SaveProjectFilesRequest: SaveProjectFilesRequest;
+  readonly SaveProjectFilesResponse: SaveProjectFilesResponse;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;
   readonly ScaleNodeGroupRequest: ScaleNodeGroupRequest;
   readonly ScaleNodeGroupResponse: ScaleNodeGroupResponse;
@@ -6309,6 +6454,8 @@ export interface MessageTypes {
   readonly UpdateTaskStatusRequestTaskStatusUpdate: UpdateTaskStatusRequestTaskStatusUpdate;
   readonly UpdateTaskStatusResponse: UpdateTaskStatusResponse;
   readonly UpdateUserRequest: UpdateUserRequest;
+  readonly UpdateVariablesRequest: UpdateVariablesRequest;
+  readonly UpdateVariablesResponse: UpdateVariablesResponse;
   readonly UpdateVolumeRequest: UpdateVolumeRequest;
   readonly UpdateVolumeResponse: UpdateVolumeResponse;
   readonly UpdateVolumeStatusRequest: UpdateVolumeStatusRequest;

@@ -1,4 +1,5 @@
 export { backOffDelayMs } from "./back-off.ts";
+export { decodeBase64, encodeBase64 } from "./base64.ts";
 export { checkClusterSpec } from "./checks/cluster-spec.ts";
 export { checkContainerChange } from "./checks/container-change.ts";
 export { publishedPortKey } from "./checks/endpoint-spec.ts";

@@ -93,6 +93,7 @@ export const policyChanges: Record<string, Change> = {
   "zone-max": "1",
   "health-grace": "1m",
   "keep-digest": "true",
+  "keep-project": "true",
   "keep-identity": "true",
   cluster: "ring",
   "auto-update": { rejected: "true" },

@@ -25,10 +25,12 @@ export {
   type Obstacle,
   type PathAnswer,
   type Proposal,
+  type ProposedVariable,
   toAdmittedChange,
 } from "./proposal.ts";
 export { explainLostImage, restoresPushedImage } from "./release-rules.ts";
 export { type ReviewFinding, reviewChanges, reviewInSteps } from "./review.ts";
+export { combineLimits, readRightsLimit, withRightsLimit } from "./rights-limit.ts";
 export { adviseAcceptance, adviseConsent, nameRisk } from "./risks.ts";
 export { listMovedRoutes } from "./route-ports.ts";
 export { findDownProxies } from "./route-rules.ts";

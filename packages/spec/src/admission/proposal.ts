@@ -76,6 +76,8 @@ export interface AdmissionFacts {
   readonly tasks?: readonly PlannedTask[] | undefined;
   /** The updates that would be left waiting for their availability budgets, by service name. Only a plan knows them. */
   readonly budgetWaits?: ReadonlyMap<string, BudgetWait> | undefined;
+  /** The stored variables that a deployment changes. Only the leader can compare their values. */
+  readonly variables?: readonly ProposedVariable[] | undefined;
   /** The scheduler's judgment, which only a leader has. */
   readonly findObstacles?: FindObstacles | undefined;
 }
@@ -135,6 +137,16 @@ export interface ProposedService {
   readonly staged?: ServiceSpec;
   /** The services that are removed immediately before, to make room. */
   readonly displaced: readonly Service[];
+}
+
+export interface ProposedVariable {
+  readonly stack: string;
+  readonly name: string;
+  /** Who has last set or removed it. */
+  readonly author: string;
+  /** Whether it has had the new value before. */
+  readonly wasReplaced: boolean;
+  readonly isCleared: boolean;
 }
 
 export interface ProposedNode {

@@ -110,6 +110,8 @@ function* listInputs(proposal: Proposal): Generator<Input> {
   for (const node of proposal.removedNodes) yield ["removedNode", nodeName(node), node];
   for (const spec of proposal.networks) yield ["network", spec.annotations.name, spec];
   for (const [name, grant] of proposal.grants) yield ["grant", name, grant];
+  for (const variable of proposal.facts.variables ?? [])
+    yield ["variable", variable.name, variable];
   if (intent?.stack) yield ["stack", intent.stack, intent.stack];
   for (const [name, steps] of tasks ? Map.groupBy(tasks, (it) => it.serviceName) : []) {
     const [service] = proposal.state.find("service", { by: "name", name });

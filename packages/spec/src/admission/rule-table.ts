@@ -24,7 +24,13 @@ import {
 import { findUnsavedAutoUpdate, findUnusableAutoUpdate } from "./image-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import { findHalfSharedVolumes } from "./member-rules.ts";
-import type { Objections, Proposal, ProposedNode, ProposedService } from "./proposal.ts";
+import type {
+  Objections,
+  Proposal,
+  ProposedNode,
+  ProposedService,
+  ProposedVariable,
+} from "./proposal.ts";
 import {
   findDowngrade,
   findEarlyRelease,
@@ -54,6 +60,12 @@ import {
   findUnsupportedService,
 } from "./setting-rules.ts";
 import { findWanderingSocket } from "./socket-rules.ts";
+import {
+  findClearedEnvironment,
+  findClearedVariable,
+  findRevertedSecrets,
+  findRevertedVariable,
+} from "./stale-rules.ts";
 import { findDroppedByPlan, findLeftByPlan, type PlannedService } from "./task-rules.ts";
 import {
   findDoubledSidecars,
@@ -70,6 +82,7 @@ export interface RuleInputs {
   readonly removedNode: Node;
   readonly network: NetworkSpec;
   readonly grant: UserGrant;
+  readonly variable: ProposedVariable;
   /** The name of a stack, in the dry run of its deployment or rollback. */
   readonly stack: string;
   /** One service's part of a plan. */
@@ -271,6 +284,20 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A stack's rollback gives data to an earlier image than the one that has run on it",
     refuses: "risks",
     service: findDowngrade,
+  },
+  "reverted-value": {
+    summary: "A deployment brings back a secret or a variable that was replaced",
+    refuses: "risks",
+    key: "secrets",
+    service: findRevertedSecrets,
+    variable: findRevertedVariable,
+  },
+  "cleared-variable": {
+    summary: "A deployment empties a variable that is set",
+    refuses: "risks",
+    key: "environment",
+    service: findClearedEnvironment,
+    variable: findClearedVariable,
   },
   "update-waits": {
     summary: "A dry run finds that an update would wait, because too many replicas are down",

@@ -8,7 +8,16 @@ export {
   keptNamesMax,
   listStackRevisions,
   noDeployment,
+  projectFilesBytesMax,
 } from "./records.ts";
+export {
+  keepsProject,
+  listSecretsBeyond,
+  readSecretHistories,
+  type SecretVersion,
+  secretHistoriesName,
+  toSecretVersion,
+} from "./replaced-secrets.ts";
 export {
   canReplaceAtomically,
   deploymentsFeature,

@@ -9,6 +9,9 @@ export const deploymentLeaseMs = 30_000;
 /** In each list of a record, which is rewritten with every change of the deployment. */
 export const keptNamesMax = 20;
 
+/** The stored files of one revision, compressed. Every manager keeps them in memory. */
+export const projectFilesBytesMax: number = 256 * 1024;
+
 /** Keyed by the stack's name. Earlier releases write only the digest. */
 export interface DeploymentRecord {
   /** Identifies the desired state. */

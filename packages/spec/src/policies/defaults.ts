@@ -5,7 +5,12 @@ import { readLabel } from "../labels.ts";
 import { protectDataPolicy } from "./data-policies.ts";
 import { clusterPolicy, keepIdentityPolicy } from "./member-policies.ts";
 import { definePolicy, isPolicySet, type Labeled, type Policy, readPolicy } from "./policy.ts";
-import { healthGracePolicy, keepDigestPolicy, safeUpdatesPolicy } from "./release-policies.ts";
+import {
+  healthGracePolicy,
+  keepDigestPolicy,
+  keepProjectPolicy,
+  safeUpdatesPolicy,
+} from "./release-policies.ts";
 import { choiceType } from "./types.ts";
 
 export type Defaults = "safe" | "docker";
@@ -79,6 +84,21 @@ export const keepDigestRow: DefaultsRow<boolean> = {
   ],
 };
 
+export const keepProjectRow: DefaultsRow<boolean> = {
+  policy: keepProjectPolicy,
+  safe: true,
+  effects: [
+    {
+      safe: "A deployment stores its Compose files and variables in the swarm",
+      docker: "A deployment stores neither its files nor its variables",
+    },
+    {
+      safe: "A deployment that brings back a replaced secret or variable, or empties one, needs your consent",
+      docker: "A deployment applies whatever secrets and variables its checkout has",
+    },
+  ],
+};
+
 export const healthGraceRow: DefaultsRow<number> = {
   policy: healthGracePolicy,
   // With Docker's interval and retries, a check that never passes still fails before an adoption times out.
@@ -124,6 +144,7 @@ export const defaultsTable: readonly DefaultsRow[] = [
   protectDataRow,
   keepIdentityRow,
   keepDigestRow,
+  keepProjectRow,
   healthGraceRow,
   safeUpdatesRow,
 ];

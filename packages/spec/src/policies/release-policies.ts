@@ -131,6 +131,15 @@ export const keepDigestPolicy: Policy<boolean> = definePolicy({
   overridesSwarm: true,
 });
 
+export const keepProjectPolicy: Policy<boolean> = definePolicy({
+  name: "keep-project",
+  title: "Keep Project",
+  summary: "store the stack's files and variables, and refuse a return to replaced values",
+  type: booleanType,
+  default: false,
+  overridesSwarm: true,
+});
+
 export const healthGracePolicy: Policy<number> = definePolicy({
   name: "health-grace",
   title: "Health Grace",
@@ -143,6 +152,7 @@ export const healthGracePolicy: Policy<number> = definePolicy({
 export const releasePolicies: readonly Policy[] = [
   healthGracePolicy,
   keepDigestPolicy,
+  keepProjectPolicy,
   pinPolicy,
   preDeployPolicy,
   preDeployTimeoutPolicy,

@@ -34,6 +34,8 @@ export type ResourceType =
   | "network"
   | "node"
   | "node-group"
+  /** A stack's stored files and variables. */
+  | "project"
   /** A receiver of notifications. */
   | "receiver"
   /** The store's `Resource` objects, and the extensions that define their kinds. */

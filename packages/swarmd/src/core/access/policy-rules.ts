@@ -31,6 +31,7 @@ const harmless: readonly string[] = [
   ...[
     "health-grace",
     "keep-digest",
+    "keep-project",
     "pin",
     "pre-deploy",
     "pre-deploy-timeout",

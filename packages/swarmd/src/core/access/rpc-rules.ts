@@ -2,6 +2,7 @@
 import { engineRules } from "./engine-rules.ts";
 import { imageRules } from "./image-rules.ts";
 import { oneOffRules } from "./one-off-rules.ts";
+import { projectRules } from "./project-rules.ts";
 import { readRules } from "./read-rules.ts";
 import type { RpcRules } from "./scope.ts";
 import { writeRules } from "./write-rules.ts";
@@ -11,5 +12,6 @@ export const rpcRules: RpcRules = {
   ...writeRules,
   ...imageRules,
   ...oneOffRules,
+  ...projectRules,
   ...engineRules,
 };

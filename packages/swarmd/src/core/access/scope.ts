@@ -65,7 +65,10 @@ export function grantIn(user: UserPrincipal, stack = ""): Grant {
 
 const problemsShownMax = 10;
 
-export function deny({ name, role, stacks }: UserPrincipal, problems: Problems): Refusal {
+export function deny(
+  { limitedTo, name, role, stacks }: UserPrincipal,
+  problems: Problems,
+): Refusal {
   const hidden = problems.length - problemsShownMax;
   const shown = [
     ...problems.slice(0, problemsShownMax),
@@ -74,12 +77,14 @@ export function deny({ name, role, stacks }: UserPrincipal, problems: Problems):
   const ofStacks = stacks.length === 0 ? "" : ` of ${stacks.join(", ")}`;
   return refuse(
     "permission-denied",
-    `permission denied for ${name} (${role}${ofStacks}): ${shown.join("; ")}`,
+    `permission denied for ${limitedTo?.join(" and ") ?? name} (${role}${ofStacks}): ${shown.join("; ")}`,
   );
 }
 
 /** Says how to get a right. `flags` are those of `swarmctl user update`. */
 export function adviseGrant({ user, view }: Scope, flags: string): string {
+  // A limit keeps the rights that its writers had.
+  if (user.limitedTo) return "a later grant does not apply to what is already stored";
   const key = findRecord(view, keyRecords, user.keyId);
   const rule = key?.otherRules ? "RULE" : key?.rule;
   const command = rule ? `login-rule update ${rule}` : `user update ${user.name}`;

@@ -49,6 +49,7 @@ const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   // Each of its changes is listed as a request of its own.
   ["ApplyChanges", undefined],
   ["CheckChanges", undefined],
+  ["CheckVariables", undefined],
   ["PlanChanges", undefined],
   ["PlanRecreation", undefined],
   ["CheckRecovery", undefined],

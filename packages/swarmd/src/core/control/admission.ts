@@ -28,6 +28,7 @@ import { type Outcome, type Refusal, refuseWith, succeed } from "../lib/outcome.
 import { recordAcceptedSplits } from "../local-data/accepted-splits.ts";
 import type { Principal } from "../model/principal.ts";
 import { confirmCopies } from "../records/directories.ts";
+import { recordReplacedSecrets } from "../records/replaced-secrets.ts";
 import { recordWarning } from "../records/warnings.ts";
 import { findReplacementObstacles } from "../scheduler/replacement-obstacles.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -86,12 +87,26 @@ export function admit<Response extends Message>(
   const relayed = change.updateNode ? readFindings(change.updateNode) : [];
   const judged = reviewChanges(tx, [change], facts);
   const findings = [...judged, ...relayed];
+  const recordSecrets = followSecrets(tx, change);
   const outcome = refuseFirstError(judged) ?? handle();
+  if (outcome.ok) recordSecrets();
   if (outcome.ok) confirmCopies(tx, change, request);
   if (outcome.ok) recordAcceptedSplits(tx, change, request);
   if (!outcome.ok || findings.length === 0) return outcome;
   if (facts.intent === undefined) announce(tx, findings, { ...request, ...outcome.value });
   return succeed(withFindings(outcome.value, findings));
+}
+
+/** Call it before the handler, and its result after the handler has succeeded. */
+function followSecrets(
+  tx: WriteTransaction,
+  { createService, stageService, updateService }: AdmittedChange,
+): () => void {
+  const update =
+    updateService?.rollback === "PREVIOUS" ? undefined : (updateService ?? stageService);
+  const before = update && tx.get("service", update.serviceId)?.spec;
+  const after = (createService ?? update)?.spec;
+  return () => after && recordReplacedSecrets(tx, before, after);
 }
 
 export function factsOf(request: Message, principal: Principal | undefined): AdmissionFacts {

@@ -18,6 +18,7 @@ import { resourceKinds } from "@swarmkit/spec/labels";
 import { checkRecordedRequest } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, refuse, refuseWith, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { removeRevisionFiles } from "../records/projects.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue } from "./find-objects.ts";
@@ -132,5 +133,8 @@ export function removeResource(
   tx: WriteTransaction,
 ): Outcome<RemoveResourceResponse> {
   const found = getById(tx, "resource", resourceId);
-  return found.ok ? toOutcome(tx.remove("resource", resourceId), () => ({})) : found;
+  if (!found.ok) return found;
+  const removed = tx.remove("resource", resourceId);
+  if (removed.ok) removeRevisionFiles(tx, found.value);
+  return toOutcome(removed, () => ({}));
 }

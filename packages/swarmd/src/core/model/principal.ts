@@ -31,6 +31,8 @@ export interface UserPrincipal extends Grant {
   readonly expiresAt: Millis;
   /** Set if several login rules apply. The other fields are then their union, so read a stack's options with `grantIn`. */
   readonly grants?: readonly Grant[];
+  /** Set for a request that has limited itself to the rights of these deployers, whose files or variables it deploys. */
+  readonly limitedTo?: readonly string[];
 }
 
 /** A client of the users' port whose key is unknown, expired or revoked. It may only log in. */

@@ -187,7 +187,7 @@ test("a field of a newer protocol is refused at every depth", () => {
 describe("labels", () => {
   const harmless = words(`
     auto-rebalance auto-update autoscale backup backup-command backup-keep backup-may-lag backup-may-shrink backup-method cron cron-history cron-overlap cron-tasks
-    cron-timeout cron-window cron-zone depends-on cluster health-grace keep-digest keep-identity loopback-ports max-unavailable mounts network-mode protect-data pin pre-deploy
+    cron-timeout cron-window cron-zone depends-on cluster health-grace keep-digest keep-identity keep-project loopback-ports max-unavailable mounts network-mode protect-data pin pre-deploy
     pre-deploy-timeout pull replace-after restart-max-delay restore-command safe-updates sticky sticky-volumes strategy update-canary
     update-canary-weight update-promote-after zone-max health-action health-restart-after stop-after backup-exclude backup-verify verify-command`);
   const namespace = { allowed: ["default"], refused: ["host", "HOST"] };

@@ -105,6 +105,7 @@ import {
 import { unwrap } from "../../base/refusal-error.ts";
 import { backupRpcs } from "./backup-rpcs.ts";
 import { gzip } from "./gzip.ts";
+import { projectRpcs } from "./project-rpcs.ts";
 import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
 
 /** Raft and health checks belong to a listener, and `LocalNode` is served without a manager. */
@@ -203,6 +204,8 @@ export const rpcTable: RpcTable = {
   PlanChanges: onLeader("update", "service", ({ plans }, request, { caller, signal }) =>
     plans.plan(request, signal, caller.principal).then(unwrap),
   ),
+
+  ...projectRpcs,
 
   // Networks and the gateway.
   GetNetwork: inView("read", "network", getNetwork),

@@ -1,9 +1,10 @@
 // Authorizes a call and runs its handler on this manager. Every call passes through here, whatever its protocol.
 import { rpcs } from "@swarmkit/proto";
-import type { ApplyChangesRequest } from "@swarmkit/proto/types";
+import type { ApplyChangesRequest, Message } from "@swarmkit/proto/types";
 import { transactionChangesMax } from "@swarmkit/spec/deployments";
 import type { Action } from "../../../core/access/action.ts";
 import { decide, type Target } from "../../../core/access/decide.ts";
+import { applyRightsLimit } from "../../../core/access/project-rules.ts";
 import type { NamingFields } from "../../../core/audit/describe-request.ts";
 import type { RequestContext } from "../../../core/control/context.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
@@ -33,7 +34,8 @@ export function bindRpc(name: TableRpc): ServeRpc {
   const row: AnyRow = rpcTable[name];
   const action = toAction(name, row);
   const restricted = restrict(name, row, action);
-  const serve: ServeRpc = (apis, input, call, send) => {
+  const serve: ServeRpc = (apis, input, given, send) => {
+    const call = row.verb === "identify" ? given : withRightsLimit(given, input as Message);
     const { principal } = call.caller;
     const { isEmpty } = unwrap(decide(principal, action));
     return runRow(
@@ -45,6 +47,12 @@ export function bindRpc(name: TableRpc): ServeRpc {
     );
   };
   return withAudit(action, serve, name === "ApplyChanges" ? listAuditedChanges : undefined);
+}
+
+function withRightsLimit(call: Call, request: Message): Call {
+  const principal = applyRightsLimit(call.caller.principal, request);
+  if (principal === call.caller.principal) return call;
+  return { ...call, caller: { ...call.caller, principal } };
 }
 
 /** The log lists a change in the same way whether or not it is part of a transaction, whose intent it shares. */

@@ -79,6 +79,7 @@ test("every RPC that changes or reveals something is recorded, unless it is list
   const unlisted: Partial<Record<TableRpc, string>> = {
     ApplyChanges: "its changes are listed",
     CheckChanges: "a dry run",
+    CheckVariables: "a dry run",
     PlanChanges: "a dry run",
     PlanRecreation: "a dry run",
     CheckRecovery: "a dry run",

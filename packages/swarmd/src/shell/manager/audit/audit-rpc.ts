@@ -28,7 +28,12 @@ export interface AuditedPart {
 type Finish = (code: string, response?: unknown, error?: unknown) => void;
 
 /** A client that a rule refuses in one of these never sends the change itself. */
-const preflights: ReadonlySet<string> = new Set(["CheckChanges", "PlanChanges", "LeaseCopy"]);
+const preflights: ReadonlySet<string> = new Set([
+  "CheckChanges",
+  "CheckVariables",
+  "PlanChanges",
+  "LeaseCopy",
+]);
 
 /** Returns a function that serves the RPC in the same way, and audits it, or else each of its parts. */
 export function withAudit<Send>(
