@@ -50,6 +50,8 @@ export const caseTables: readonly string[] = [
   "test/sim/stacks/recovered-data.test.ts",
   "test/sim/stacks/removed-services.test.ts",
   "test/sim/stacks/restore-leaders.test.ts",
+  "test/sim/stacks/stored-authority.test.ts",
+  "test/sim/stacks/stored-releases.test.ts",
   "test/sim/volumes/anonymous-volumes.test.ts",
   "test/sim/volumes/backups.test.ts",
 ];

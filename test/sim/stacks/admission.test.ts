@@ -3,10 +3,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import {
   admissionRules,
-  listMovedRoutes,
   readFindings,
   readIntent,
-  toAdmittedChange,
   withIntent,
 } from "../../../packages/spec/src/admission/index.ts";
 import {
@@ -29,8 +27,8 @@ import { deriveEvents } from "../../../packages/swarmd/src/core/events/derive-ev
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { aNode, aService, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
+import { AdmissionSwarm } from "./admission-swarm.ts";
 import { sendToDockerApi } from "./docker-requests.ts";
-import { Swarm } from "./user-swarm.ts";
 
 const changePassword = "service update -d db --env-add POSTGRES_PASSWORD=new";
 const inShop = "--label com.docker.stack.namespace=shop";
@@ -42,72 +40,25 @@ const putHome = (tx) =>
     movedPaths: new Map([["/old/data", "/shop/data"]]),
   });
 
-const judged =
-  /^(?:(?:Create|Update|Restore|Remove)Service|PromoteUpdate|UpdateNode|CreateNetwork|CheckChanges|PlanChanges|AddUser)$/;
-
-/** An older leader is one that reports nothing, and checks only the validity of each request. No task listens on port 81. */
-class AdmissionSwarm extends Swarm {
-  isOlder = false;
-  requests = [];
-
-  extendHandlers(given) {
-    const handlers = {
-      ...given,
-      GetGateway: () => ({}),
-      ResolveImage: ({ image }) => ({
-        image: image.replace("moving:1", `$&@sha256:${"a".repeat(64)}`),
-      }),
-      ListManagers: () => ({ managers: [{ usersAddress: "manager:4243" }] }),
-      AddUser: (request) =>
-        this.swarm.write((tx) => admitted("AddUser", () => succeed({}))(request, tx, {})).value,
-    };
-    const engine = { labels: { "swarmkit.ts.features": "admission" } };
-    const leader = { managerStatus: { leader: true }, description: { engine } };
-    const wrapped = Object.keys(handlers)
-      .filter((name) => judged.test(name))
-      .map((name) => [
-        name,
-        (request) => {
-          this.requests.push([name, request]);
-          const changes = request.changes ?? [toAdmittedChange(name, request)];
-          this.closedRoutes = listMovedRoutes(this.view, changes).filter(({ port }) => port === 81);
-          if (!this.isOlder) return handlers[name](request);
-          return {
-            ...handlers[name](withIntent(request, { isReviewed: true })),
-            findings: [],
-            isReviewed: false,
-          };
-        },
-      ]);
-    const ListNodes = (request) =>
-      request.filters?.roles.length && !this.isOlder
-        ? { nodes: [leader] }
-        : given.ListNodes(request);
-    return { ...handlers, ...Object.fromEntries(wrapped), ListNodes };
-  }
-
-  change(write) {
-    this.swarm.write((tx) => succeed(write(tx)));
-    this.swarm.settle();
-  }
-}
-
 const create = (flags, name = "db", image = "db:1") =>
   `service create -d --name ${name} ${flags} ${image}`;
-const deploy = (services, flags = "") => ({
+const deploy = (services, flags = "", more = {}, variables = "") => ({
   line: `stack deploy -c compose.yaml ${flags} shop`,
   files: {
     "compose.yaml": JSON.stringify({
       services,
       volumes: { data: {} },
       networks: { old: {}, new: {} },
+      ...more,
     }),
+    ".env": variables,
   },
 });
 const policy = (name, value, more = {}) => ({
   deploy: { labels: { [`swarmkit.ts.${name}`]: value }, ...more },
 });
 const canary = policy("update-canary", "1", { replicas: 2 });
+const kept = { image: "a:1", ...policy("keep-project", "true") };
 const hook = policy("pre-deploy", "migrate");
 const pair = (tag, a, b = a) =>
   deploy({ a: { image: `a:${tag}`, ...a }, b: { image: `b:${tag}`, ...b } });
@@ -149,6 +100,26 @@ const cases = {
       ...["db:1", "db:2"].map((image) => deploy({ db: { image, volumes: ["/srv/db:/data"] } })),
       "stack rollback shop",
     ],
+  },
+  "reverted-value": {
+    // Only a current leader knows the replaced secrets.
+    needsHistory: true,
+    steps: [
+      ...["old", "new"].map((key) =>
+        deploy(
+          { a: { ...kept, secrets: ["key"] } },
+          "",
+          { secrets: { key: { environment: "KEY" } } },
+          `KEY=${key}`,
+        ),
+      ),
+      "stack rollback shop",
+    ],
+  },
+  "cleared-variable": {
+    steps: ["A=set", "A="].map((it) =>
+      deploy({ a: { ...kept, environment: [it] } }, "--accept-risk clear:shop:A"),
+    ),
   },
   "arbitrary-engine": { steps: [create("--bind /var/run/docker.sock:/var/run/docker.sock")] },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
@@ -435,7 +406,9 @@ test.each(Object.keys(admissionRules))("%s is reported to every client", async (
   const refuses = admissionRules[code].refuses?.replace("risks", "") || undefined;
   const isRefused = refuses !== undefined && !readIntent(request).acceptedCodes.includes(code);
   const results =
-    example.asksTask || example.needsPlan ? [current] : [current, await runCommand(example, true)];
+    example.asksTask || example.needsPlan || example.needsHistory
+      ? [current]
+      : [current, await runCommand(example, true)];
   for (const { exitCode, stderr, writes } of results) {
     expect(stderr.replace("\n  Fix: ", "; ")).toContain(reason);
     if (isRefused) expect([exitCode, writes]).toEqual([1, []]);

@@ -73,6 +73,8 @@ export interface Command {
   readonly answer?: boolean | ((question: string) => boolean);
   /** The credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
+  /** Runs the command instead of this release's swarmctl, or with other options. */
+  readonly program?: typeof runSwarmctl;
 }
 
 export interface Result extends Pick<Run, "stdout" | "stderr"> {
@@ -291,7 +293,7 @@ export class DeployWorld {
     const files = Object.entries(command.files ?? {});
     const { answer, checkout } = command;
     const dir = checkout?.dir ?? "/shop";
-    void runSwarmctl(command.line, {
+    void (command.program ?? runSwarmctl)(command.line, {
       files: new Map(files.map(([name, text]) => [`${dir}/${name}`, Buffer.from(text)])),
       logins: command.logins ?? {},
       world: {

@@ -18,6 +18,7 @@ export {
   loadProject,
   type ProjectOptions,
 } from "./load/project.ts";
+export type { VariableUse } from "./load/stored-variables.ts";
 export { formatPlace, type Place } from "./source/place.ts";
 export { type Problem, Problems } from "./source/problems.ts";
 export { readYaml } from "./source/read-yaml.ts";

@@ -284,6 +284,28 @@ export const nouns: readonly Noun[] = [
       verb("rollback", async () => (await import("./stack/rollback.ts")).stackRollback),
       verb("services", async () => (await import("./stack/services.ts")).stackServices),
     ],
+    nouns: [
+      {
+        name: "env",
+        aliases: [],
+        summary: "Manage the variables that the swarm stores for a stack",
+        verbs: [
+          verb("ls", async () => (await import("./stack/env.ts")).stackEnvLs, "list"),
+          verb("rm", async () => (await import("./stack/env.ts")).stackEnvRm, "remove"),
+          verb("set", async () => (await import("./stack/env.ts")).stackEnvSet),
+        ],
+      },
+      {
+        name: "files",
+        aliases: [],
+        summary: "Show the files that the swarm stores for a stack",
+        verbs: [
+          verb("diff", async () => (await import("./stack/files.ts")).stackFilesDiff),
+          verb("ls", async () => (await import("./stack/files.ts")).stackFilesLs, "list"),
+          verb("show", async () => (await import("./stack/files.ts")).stackFilesShow),
+        ],
+      },
+    ],
   },
   {
     name: "task",

@@ -36,7 +36,7 @@ import { type FileFlags, fileFlags } from "./load/file-flags.ts";
 import { findImages, type ImageFlags, type ImageLookup } from "./load/find-images.ts";
 import { findKeptImages } from "./load/kept-images.ts";
 import { loadData, loadSeccompProfiles } from "./load/load-data.ts";
-import { loadStackFiles, type StackFiles } from "./load/load-files.ts";
+import type { StackFiles } from "./load/load-files.ts";
 import { uploadBinds } from "./load/upload-binds.ts";
 import { findRetries } from "./plan/find-retries.ts";
 import { omitForbidden } from "./plan/omit-forbidden.ts";
@@ -45,8 +45,17 @@ import { foldStack, unfoldPresent, unfoldStack } from "./plan/pod-parts.ts";
 import { toViewersInput } from "./plan/viewers-plan.ts";
 import { byName, loadPresent, ofStack, type Present } from "./present.ts";
 import { type ScopeFlag, selectServices } from "./project/select-services.ts";
+import { planProject } from "./stored/keep-project.ts";
+import { keepBuiltImages, loadStoredData } from "./stored/kept-parts.ts";
+import {
+  type OpenProject,
+  openProject,
+  type SourceFlags,
+  type StoredFlags,
+  storedFlags,
+} from "./stored/open-project.ts";
 
-export interface PlanFlags extends FileFlags {
+export interface PlanFlags extends FileFlags, StoredFlags {
   readonly prune: boolean;
   readonly resolveImage: ImageLookup;
   readonly noResolveImage: boolean;
@@ -59,6 +68,7 @@ export interface PlanFlags extends FileFlags {
 
 export const planFlags: FlagRecords<PlanFlags> = {
   ...fileFlags,
+  ...storedFlags,
   prune: {
     kind: "switch",
     summary: "remove stack objects that are no longer in the Compose files",
@@ -109,7 +119,8 @@ type PrepareFlags = FlagValues<
     readonly dryRun: boolean;
     readonly adopt: boolean;
   } & ScopeFlag
->;
+> &
+  SourceFlags;
 
 /** The built images exist only until `use` has finished. */
 export async function withPreparedStack(
@@ -132,13 +143,16 @@ export async function withPreparedStack(
 }
 
 async function prepareStack(
-  context: CommandContext,
-  flags: PrepareFlags,
+  given: CommandContext,
+  givenFlags: PrepareFlags,
   name: string | undefined,
   built: BuiltImages,
 ): Promise<Prepared> {
-  const loaded = await loadStack(context, flags, name);
-  return await planLoadedStack(context, flags, loaded, built).catch((error: unknown) => {
+  checkName(name);
+  const open = await openProject(given, givenFlags, name);
+  const { context, flags } = open;
+  const loaded = await loadStack(context, flags, open);
+  const prepared = await planLoadedStack(context, flags, loaded, built).catch((error: unknown) => {
     // The error may advise --lenient, which would waive the home's risks before the user has seen them.
     tellRisks(
       context,
@@ -146,6 +160,7 @@ async function prepareStack(
     );
     throw error;
   });
+  return await planProject(given, open, prepared);
 }
 
 async function planLoadedStack(
@@ -167,7 +182,7 @@ async function planLoadedStack(
 ): Promise<Prepared> {
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
-  if (parts.services.some(({ build }) => build !== undefined)) {
+  if (!placed.isStored && parts.services.some(({ build }) => build !== undefined)) {
     const before = await loadPresent(context);
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
     await built.build(context, parts.services, before.nodes, flags.quiet === true);
@@ -182,7 +197,8 @@ async function planLoadedStack(
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
   const problems = new compose.Problems();
-  const sources = { adoption, built: built.changes, known, parts, present, stack };
+  const own = placed.isStored ? keepBuiltImages(parts.services, known) : built.changes;
+  const sources = { adoption, built: own, known, parts, present, stack };
   const images = await chooseImages(context, isViewer ? noLookups : flags, sources, problems);
   const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
@@ -264,15 +280,14 @@ interface LoadedStack
   readonly adoption: Adoption | undefined;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];
+  readonly isStored: boolean;
 }
 
 async function loadStack(
   context: CommandContext,
   flags: PrepareFlags,
-  name: string | undefined,
+  { files, stored }: OpenProject,
 ): Promise<LoadedStack> {
-  checkName(name);
-  const files = await loadStackFiles(context, flags, name);
   const { compose, loaded } = files;
   if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
   if (flags.quiet !== true && (flags.scope || context.outputs.stderr.isTerminal))
@@ -304,11 +319,11 @@ async function loadStack(
     : whole;
   const keys = new Set(unfoldStack(stack).services.map(({ key }) => key));
   const parts = { ...uploaded, services: uploaded.services.filter(({ key }) => keys.has(key)) };
-  const data = await loadData(context, stack, problems);
+  const data = await (stored ? loadStoredData : loadData)(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true) context.tell(note);
-  return { ...placed, adoption, compose, data, loaded, parts, profiles, stack };
+  return { ...placed, adoption, compose, data, loaded, parts, profiles, stack, isStored: !!stored };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

@@ -43,6 +43,8 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "service promote": "web",
   "service rebalance": "web",
   "service resume": "web",
+  "stack env rm": "TAG",
+  "stack env set": "TAG=2",
   "stack history": "shop",
   "stack promote": "shop --detach",
   "stack rollback": "shop --dry-run",

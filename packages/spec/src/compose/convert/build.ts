@@ -29,14 +29,6 @@ function nameBuild({ name }: ComposeProject, key: string): string {
   return parseImageName(plain) === undefined ? (plain.match(/[a-z0-9]+/g) ?? []).join("-") : plain;
 }
 
-/** Returns the keys of the secrets that only builds use. Those must not reach the swarm. */
-export function findBuildSecrets({ services }: ComposeProject): ReadonlySet<string> {
-  const all = [...services.values()];
-  const mounted = all.flatMap(({ secrets = [] }) => secrets).map(({ source }) => source);
-  const built = all.flatMap(({ build }) => build?.secrets ?? []).map(({ source }) => source);
-  return new Set(built.filter((key) => !mounted.includes(key)));
-}
-
 export function convertBuild(input: ServiceInput, report: ServiceReport): StackBuild | undefined {
   const { key, project, service, buildsAll } = input;
   const { build } = service;

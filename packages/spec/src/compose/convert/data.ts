@@ -1,11 +1,11 @@
 // Converts the secrets and configs of a stack.
 
 import type { ConfigSpec, DeepPartial, SecretSpec } from "@swarmkit/proto/types";
+import { findBuildSecrets } from "../load/build-secrets.ts";
 import type { LoadedProject } from "../load/project.ts";
 import type { ComposeData } from "../model/storage.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
-import { findBuildSecrets } from "./build.ts";
 import { trimName, withStackLabel } from "./names.ts";
 import type { DataSource, StackData } from "./types.ts";
 

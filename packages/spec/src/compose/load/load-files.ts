@@ -13,6 +13,7 @@ import { isBundle, toCompose } from "./bundle.ts";
 import { resolveExtends } from "./extends.ts";
 import { type Loading, readNeeded } from "./files.ts";
 import { formatCycle } from "./format-cycle.ts";
+import type { StoredVariables } from "./stored-variables.ts";
 import { readDotEnv, readVariableFiles, Variables } from "./variables.ts";
 
 interface Result<T> {
@@ -44,6 +45,7 @@ export interface LoaderOptions {
   readonly showPath: (path: string) => string;
   /** Disables variable interpolation. */
   readonly keepsVariables: boolean;
+  readonly stored: StoredVariables;
 }
 
 export class FileLoader {
@@ -106,14 +108,14 @@ export class FileLoader {
   }
 
   #read(document: Tree, path: string, { folder, variables }: FileScope): ComposeFile | undefined {
-    const { problems, budget, home, keepsVariables } = this.#options;
+    const { problems, budget, home, keepsVariables, stored } = this.#options;
     this.#documentsRead += 1;
     if (this.#documentsRead > documentsMax) {
       throw new LimitExceeded(document.place, `it has more than ${documentsMax} YAML documents`);
     }
     this.#scopes.set(this.#nameOf(path), variables);
     const lookup = keepsVariables ? undefined : variables.substitute;
-    const tree = interpolateTree(document, { lookup, problems, budget });
+    const tree = interpolateTree(document, { lookup, problems, budget, vet: stored.vet });
     const reading = { problems, budget, home, folder, path: "", keepsVariables };
     return fileShape.read(tree, { ...reading, lookup: variables.lookup });
   }
@@ -193,8 +195,8 @@ export class FileLoader {
     envFiles: readonly string[] | undefined,
     { folder, variables }: FileScope,
   ): Loading<ComposeFile> {
-    const { problems, budget } = this.#options;
-    const context = { variables, problems, budget };
+    const { problems, budget, stored } = this.#options;
+    const context = { variables, problems, budget, stored };
     const more =
       envFiles === undefined
         ? yield* readDotEnv(folder, context)

@@ -1,17 +1,20 @@
 // Loads a project from the user's options and files, ready to be printed or deployed.
 import { toServiceName } from "../convert/names.ts";
 import type { ComposeProject } from "../model/file.ts";
+import { placeOf } from "../shape/origin.ts";
 import { interpolate } from "../source/interpolate.ts";
 import { folderOf, isWindowsPath, joinPath, lastPart, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
 import { Budget, LimitExceeded } from "../source/size.ts";
+import { findBuildSecrets } from "./build-secrets.ts";
 import { checkProject } from "./check-project.ts";
 import { type Loading, readingOnce, recording } from "./files.ts";
 import { FileLoader } from "./load-files.ts";
 import { normalizeProject } from "./normalize.ts";
 import { selectServices } from "./profiles.ts";
 import { readServiceFiles } from "./service-files.ts";
+import { type StoredOptions, StoredVariables, type VariableUse } from "./stored-variables.ts";
 import { readDotEnv, readVariableFiles, Variables } from "./variables.ts";
 
 const names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"] as const;
@@ -35,6 +38,8 @@ export interface ProjectOptions {
   readonly keepsVariables?: boolean;
   /** The user's environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The variables that the swarm stores for the project. They have the lowest precedence. */
+  readonly stored?: StoredOptions | undefined;
 }
 
 export interface LoadedProject {
@@ -44,6 +49,7 @@ export interface LoadedProject {
   /** Looks up a variable at a position, since an included file can have its own variables. */
   readonly lookupAt: (place: Place | undefined, name: string) => string | undefined;
   readonly sources: ProjectSources;
+  readonly variables: VariableUse;
   /** By service name, the profiles of each service that is left out because none of them is enabled. */
   readonly inactive: ReadonlyMap<string, readonly string[]>;
 }
@@ -56,6 +62,8 @@ export interface ProjectSources {
   readonly origin: "options" | "COMPOSE_FILE" | "discovery";
   /** Env files, and the files that the Compose files refer to. */
   readonly others: readonly string[];
+  /** Those of `others` that have the project's own variables. */
+  readonly envFiles: readonly string[];
 }
 
 /** Returns undefined if there are no usable files. The reasons are reported to `problems`. */
@@ -102,7 +110,8 @@ function* loadWithin(
     });
     return undefined;
   }
-  const { files, folder, loader, origin, read } = settled;
+  const { files, folder, loader, origin, read, stored } = settled;
+  const envFiles = [...read];
   const name = yield* findName(options, { ...settled, problems });
   const variables = settled.variables.set("COMPOSE_PROJECT_NAME", name);
   const model = yield* recording(loader.load(files, { folder, variables }), read);
@@ -111,18 +120,36 @@ function* loadWithin(
   const whole = normalizeProject({ ...model, name });
   const selected = selectServices(whole, active, problems);
   const project = yield* recording(
-    readServiceFiles(selected, { variables, problems, budget }),
+    readServiceFiles(selected, { variables, problems, budget, stored }),
     read,
   );
   checkProject(project, problems);
   const lookupAt = (place: Place | undefined, wanted: string): string | undefined =>
     (loader.variablesAt(place) ?? variables).lookup(wanted);
-  const sources = { files, origin, others: [...read].filter((path) => !files.includes(path)) };
+  const others = [...read].filter((path) => !files.includes(path));
+  const sources = { files, origin, others, envFiles };
   const left = [...whole.services].filter(([key]) => !selected.services.has(key));
   const inactive = new Map(
     left.map(([key, service]) => [toServiceName(name, key), service.profiles ?? []]),
   );
-  return { project, folder, lookupAt, sources, inactive };
+  const loaded = { project, folder, lookupAt, sources, inactive };
+  if (options.stored) lookUpData(loaded, "deployed");
+  // A build's secrets are often the user's own credentials, and must not reach the swarm.
+  const use = stored.describeUse(() => options.stored && lookUpData(loaded, "built"));
+  return { ...loaded, variables: use };
+}
+
+/** Uses the variables of secrets and configs now, because the conversion is too late to be noted. */
+function lookUpData(
+  { lookupAt, project }: Pick<LoadedProject, "lookupAt" | "project">,
+  which: "built" | "deployed",
+): void {
+  const builtKeys = findBuildSecrets(project);
+  const secrets = [...project.secrets].filter(
+    ([key]) => builtKeys.has(key) === (which === "built"),
+  );
+  for (const [, data] of [...secrets, ...project.configs])
+    if (data.environment !== undefined) lookupAt(placeOf(data, "environment"), data.environment);
 }
 
 interface Settled extends Pick<ProjectSources, "files" | "origin"> {
@@ -131,6 +158,7 @@ interface Settled extends Pick<ProjectSources, "files" | "origin"> {
   readonly folder: string;
   readonly variables: Variables;
   readonly loader: FileLoader;
+  readonly stored: StoredVariables;
 }
 
 /** Determines the files, the project directory and the variables. Each can depend on the previous one. */
@@ -153,28 +181,29 @@ function* settle(
   const isNamed = envFiles !== undefined && envFiles.length > 0;
   const isOff = /^(?:1|true)$/i.test(environment["COMPOSE_DISABLE_ENV_FILE"] ?? "");
   const read = new Set<string>();
+  const stored = new StoredVariables(options.stored, problems);
+  const context = { problems, budget, fallBack: stored.fallBack };
   let variables = shell;
   if (isNamed) {
-    variables = shell.with(
-      yield* recording(
-        readVariableFiles(envFiles.map(resolve), { variables, problems, budget }),
-        read,
-      ),
-    );
+    const reading = readVariableFiles(envFiles.map(resolve), { ...context, variables });
+    variables = shell.with(yield* recording(reading, read));
   } else if (!isOff)
-    variables = shell.with(
-      yield* recording(readDotEnv(start, { variables, problems, budget }), read),
-    );
-  const { files, origin } = yield* findFiles(options, { variables, resolve, problems });
+    variables = shell.with(yield* recording(readDotEnv(start, { ...context, variables }), read));
+  const { files, origin } = yield* findFiles(options, {
+    variables: stored.complete(variables, shell),
+    resolve,
+    problems,
+  });
   const first = files.find((file) => file !== "-");
   if (files.length === 0) return undefined;
   const given = options.projectFolder;
   const folder = given === undefined ? folderOf(first ?? `${start}/-`) : resolve(given);
   if (!isNamed && !isOff && folder !== start) {
     variables = variables.with(
-      yield* recording(readDotEnv(folder, { variables, problems, budget }), read),
+      yield* recording(readDotEnv(folder, { ...context, variables }), read),
     );
   }
+  stored.folder = folder;
   const showPath = (path: string): string =>
     path.startsWith(start + (isWindows ? "\\" : "/")) ? path.slice(start.length + 1) : path;
   return {
@@ -182,8 +211,9 @@ function* settle(
     origin,
     read,
     folder,
-    variables,
-    loader: new FileLoader({ problems, budget, home, showPath, keepsVariables }),
+    stored,
+    variables: stored.complete(variables, shell),
+    loader: new FileLoader({ problems, budget, home, showPath, keepsVariables, stored }),
   };
 }
 

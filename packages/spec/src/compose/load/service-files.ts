@@ -10,12 +10,18 @@ import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Budget } from "../source/size.ts";
 import type { Loading } from "./files.ts";
-import { parseVariables, type VariableFile, type Variables } from "./variables.ts";
+import {
+  parseVariables,
+  type StoredEnvFiles,
+  type VariableFile,
+  type Variables,
+} from "./variables.ts";
 
 interface Context {
   readonly variables: Variables;
   readonly problems: Problems;
   readonly budget: Budget;
+  readonly stored: StoredEnvFiles;
 }
 
 export function* readServiceFiles(
@@ -58,24 +64,27 @@ function* readAll(
   service: ComposeService,
   key: "env_file" | "label_file",
   references: readonly EnvFileReference[],
-  { variables, problems, budget, own }: Context & { readonly own: Lookup },
+  { variables, problems, budget, own, stored }: Context & { readonly own: Lookup },
 ): Loading<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   for (const [index, { path, required = true, format }] of references.entries()) {
     const answer = yield path;
     const place = placeOf(service[key], index) ?? placeOf(service, key);
-    if (answer.ok) {
-      const outer: Lookup = (name) => variables.lookup(name) ?? own(name) ?? found.get(name);
-      const file = { path, text: answer.text };
-      const read =
+    const isEnvFile = key === "env_file";
+    if (answer.ok || (isEnvFile && answer.isMissing && stored.has(path))) {
+      const inProject = stored.guard(variables.lookup, path);
+      const outer: Lookup = (name) => inProject(name) ?? own(name) ?? found.get(name);
+      const file = { path, text: answer.ok ? answer.text : "" };
+      const parsed =
         format === "raw" ? readRaw(file, outer, problems) : parseVariables(file, outer, problems);
+      const read = isEnvFile ? stored.fill(path, parsed) : parsed;
       let characters = 0;
       for (const name of read.names) {
         const value = read.lookup(name) ?? "";
         characters += value.length;
         found.set(name, value);
       }
-      characters = Math.max(characters, answer.text.length);
+      characters = Math.max(characters, file.text.length);
       budget.spend({ values: read.names.length + 1, characters }, place);
     } else if (required || !answer.isMissing) {
       const remedy =

@@ -58,40 +58,62 @@ function ignoreCase({ names, lookup }: VariableFile): Lookup {
   return (name) => lookup(spellings.get(name.toLowerCase()) ?? name);
 }
 
+/** What the swarm has of the env files that services and includes name. */
+export interface StoredEnvFiles {
+  /** Whether the file may be missing. */
+  has(path: string): boolean;
+  /** For the names in the file's values. Those values count as the user's own, so they must not contain a deployer's. */
+  guard(lookup: Lookup, path: string): Lookup;
+  /** Adds the stored variables that the file lacks. */
+  fill(path: string, own: VariableFile): VariableFile;
+}
+
 interface Context {
   readonly variables: Variables;
   readonly problems: Problems;
   readonly budget: Budget;
+  /** Set for the project's own files, whose values can refer to stored variables. */
+  readonly fallBack?: Lookup;
+  /** Set for the files of an include, which are stored one by one. */
+  readonly stored?: StoredEnvFiles;
 }
 
 /** Reads variables from several files. Later files take precedence. */
 export function* readVariableFiles(
   paths: readonly string[],
-  { variables, problems, budget }: Context,
+  context: Context,
 ): Loading<VariableFile> {
+  const { variables, problems, stored } = context;
   const files = new Map<string, VariableFile>();
   const found: Lookup = (name) => files.get(name)?.lookup(name);
   for (const path of paths) {
     const what = `${path} cannot be used as an env file`;
-    const text = yield* readNeeded(path, { problems, what });
+    const text = stored?.has(path)
+      ? ((yield* readIfThere(path, problems)) ?? "")
+      : yield* readNeeded(path, { problems, what });
     if (text === undefined) continue;
-    const file = parseVariables({ path, text }, either(variables.lookup, found), problems);
-    budget.spendVariables(file.names.length, path);
+    const file = toVariableFile({ path, text }, either(variables.lookup, found), context);
     for (const name of file.names) files.set(name, file);
   }
   return { names: [...files.keys()], lookup: found };
 }
 
 /** Reads the `.env` file in a directory, if it exists. */
-export function* readDotEnv(
-  folder: string,
-  { variables, problems, budget }: Context,
-): Loading<VariableFile> {
+export function* readDotEnv(folder: string, context: Context): Loading<VariableFile> {
   const path = joinPath(folder, ".env");
-  const text = (yield* readIfThere(path, problems)) ?? "";
-  const { names, lookup } = parseVariables({ path, text }, variables.lookup, problems);
-  budget.spendVariables(names.length, path);
-  return { names, lookup };
+  const text = (yield* readIfThere(path, context.problems)) ?? "";
+  return toVariableFile({ path, text }, context.variables.lookup, context);
+}
+
+function toVariableFile(
+  source: { readonly path: string; readonly text: string },
+  outer: Lookup,
+  { budget, fallBack, problems, stored }: Context,
+): VariableFile {
+  const { path } = source;
+  const file = parseVariables(source, stored?.guard(outer, path) ?? outer, problems, fallBack);
+  budget.spendVariables(file.names.length, path);
+  return stored?.fill(path, file) ?? file;
 }
 
 export interface VariableFile {
@@ -104,8 +126,9 @@ export function parseVariables(
   { path, text }: { readonly path: string; readonly text: string },
   outer: Lookup,
   problems: Problems,
+  fallBack?: Lookup,
 ): VariableFile {
-  const parsed = parseEnvFile(text, outer);
+  const parsed = parseEnvFile(text, outer, fallBack);
   const placeAt = (line = 1) => ({ file: path, line, column: 1 });
   if (!parsed.ok) {
     const { line, why, remedy } = parsed;

@@ -27,11 +27,11 @@ class BadLine extends Error {
   }
 }
 
-/** Variables from `outer` take precedence over earlier lines of the file, as the environment does over `.env`. */
-export function parseEnvFile(text: string, outer: Lookup): EnvFile {
+/** Variables from `outer` take precedence over earlier lines of the file, as the environment does over `.env`. `last` has the lowest. */
+export function parseEnvFile(text: string, outer: Lookup, last?: Lookup): EnvFile {
   // In a file with LF line endings, a lone CR is part of a value.
   const lineEnd = text.includes("\n") ? "\r\n" : "\r";
-  const reader = new EnvFileReader(text.replaceAll(lineEnd, "\n"), outer);
+  const reader = new EnvFileReader(text.replaceAll(lineEnd, "\n"), outer, last);
   try {
     reader.read();
     return { ok: true, variables: reader.variables, lines: reader.lines, unset: reader.unset };
@@ -47,12 +47,14 @@ class EnvFileReader {
   readonly unset: { name: string; line: number }[] = [];
   readonly #text: string;
   readonly #outer: Lookup;
+  readonly #last: Lookup | undefined;
   #position = 0;
   /** The line number of the variable being read. */
   line = 1;
 
-  constructor(text: string, outer: Lookup) {
+  constructor(text: string, outer: Lookup, last: Lookup | undefined) {
     this.#text = text;
+    this.#last = last;
     this.#outer = outer;
   }
 
@@ -129,7 +131,8 @@ class EnvFileReader {
   }
 
   #expand(text: string): string {
-    const lookup: Lookup = (name) => this.#outer(name) ?? this.variables.get(name);
+    const lookup: Lookup = (name) =>
+      this.#outer(name) ?? this.variables.get(name) ?? this.#last?.(name);
     const result = interpolate(text, lookup);
     if (!result.ok) throw new BadLine(result.why, result.remedy);
     for (const name of result.unset) this.unset.push({ name, line: this.line });

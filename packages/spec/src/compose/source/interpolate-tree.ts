@@ -3,8 +3,12 @@ import type { Problems } from "./problems.ts";
 import type { Budget } from "./size.ts";
 import type { Entry, ListNode, MappingNode, TextNode, Tree } from "./tree.ts";
 
+/** Reports a problem, and returns false, if a variable must not be used in a value. `keys` has `[]` for a list's item. */
+export type Vet = (name: string, node: TextNode, keys: readonly string[]) => boolean;
+
 interface Variables {
   readonly lookup: Lookup | undefined;
+  readonly vet?: Vet;
   readonly problems: Problems;
   readonly budget: Budget;
 }
@@ -19,6 +23,8 @@ export function interpolateTree(tree: Tree, variables: Variables): Tree {
 
 class Interpolator {
   readonly #variables: Variables;
+  /** The way to the current node. */
+  readonly #keys: string[] = [];
 
   constructor(variables: Variables) {
     this.#variables = variables;
@@ -32,9 +38,16 @@ class Interpolator {
     return tree.kind === "mapping" ? this.#replaceEntries(tree) : replaced;
   }
 
+  #replaceAt(key: string, tree: Tree): Tree {
+    this.#keys.push(key);
+    const replaced = this.replace(tree);
+    this.#keys.pop();
+    return replaced;
+  }
+
   /** Returns the same node if nothing changed, since most of a file has no variables. */
   #replaceItems(list: ListNode): ListNode {
-    const items = list.items.map((item) => this.replace(item));
+    const items = list.items.map((item) => this.#replaceAt("[]", item));
     return items.every((item, index) => item === list.items[index]) ? list : { ...list, items };
   }
 
@@ -42,7 +55,7 @@ class Interpolator {
     let entries: Map<string, Entry> | undefined;
     for (const [key, entry] of mapping.entries) {
       this.#variables.budget.spend({ characters: key.length }, entry.place);
-      const value = this.replace(entry.value);
+      const value = this.#replaceAt(key, entry.value);
       if (value === entry.value) continue;
       entries ??= new Map(mapping.entries);
       entries.set(key, { ...entry, value });
@@ -51,9 +64,14 @@ class Interpolator {
   }
 
   #replaceText(node: TextNode): Tree {
-    const { lookup, problems } = this.#variables;
+    const { lookup, problems, vet } = this.#variables;
     if (lookup === undefined || !node.text.includes("$")) return node;
-    const result = interpolate(node.text, lookup);
+    let isRefused = false;
+    const result = interpolate(node.text, (name) => {
+      isRefused ||= vet?.(name, node, this.#keys) === false;
+      return lookup(name);
+    });
+    if (isRefused) return node;
     if (!result.ok) {
       const { why, remedy } = result;
       problems.refuse(node.place, { what: "variable interpolation failed", why, remedy });

@@ -63,6 +63,18 @@ export function joinPath(folder: string, path: string): string {
   return path.startsWith("/") ? path : `${folder === "/" ? "" : folder}/${path}`;
 }
 
+/** Returns the way from a directory to an absolute path, with forward slashes on every system. */
+export function relativePath(folder: string, path: string): string {
+  const toNames = (it: string): readonly string[] =>
+    cleanPath(`/${it.replaceAll("\\", "/")}`)
+      .split("/")
+      .filter(Boolean);
+  const [from, to] = [toNames(folder), toNames(path)];
+  const first = from.findIndex((name, at) => name !== to[at]);
+  const shared = first === -1 ? from.length : first;
+  return [...from.slice(shared).map(() => ".."), ...to.slice(shared)].join("/");
+}
+
 /** Whether the path starts with `~USER`. */
 export function isInOtherHome(folder: string, path: string): boolean {
   return (isWindowsPath(folder) ? /^~[^\\/]/ : /^~[^/]/).test(path);

@@ -6,6 +6,7 @@ import { listCommands } from "../../testing/list-commands.ts";
 import { type RunOptions, runSwarmctl } from "../../testing/run-swarmctl.ts";
 import { smallBackups } from "../../testing/small-backups.ts";
 import { smallOneOffs } from "../../testing/small-one-offs.ts";
+import { smallProject } from "../../testing/small-project.ts";
 import { smallCanaries, smallReleases } from "../../testing/small-releases.ts";
 import { smallSwarm } from "../../testing/small-swarm.ts";
 import { smallTeam } from "../../testing/small-team.ts";
@@ -47,6 +48,7 @@ function chooseHandlers(words) {
     return smallTeam;
   if (["run", "service run", "task debug"].includes(words)) return smallOneOffs();
   if (words === "stack resources" || words === "stack release") return withClaim;
+  if (/^stack (?:env|files) /.test(words)) return smallProject;
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
 }

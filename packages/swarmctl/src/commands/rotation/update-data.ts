@@ -143,12 +143,12 @@ async function update(
   await validate(context, series, planned, updated);
   if (flags.quiet !== true || flags.dryRun === true)
     context.write(formatLines(describe(kind, planned, users)));
-  if (flags.dryRun === true) return;
   const stack = stackOf(newest);
   if (stack !== undefined)
     context.tell(
-      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files${series.isManual ? ", unless they declare it external" : ""}\n`,
+      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment brings back the data from its files or variables${series.isManual ? ", unless they declare it external" : ""}; update those too\n`,
     );
+  if (flags.dryRun === true) return;
   const { target, switched } = await switchAll(asReviewed(context), series, planned, updated);
   const written = switched.flatMap(({ exemption, service }) =>
     exemption === undefined ? [service] : [],

@@ -59,6 +59,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       "Merge two files, and name the stack",
       "swarmctl stack deploy -f compose.yaml -f production.yaml shop",
     ],
+    ["Deploy the files and variables that the swarm stores", "swarmctl stack deploy --stored shop"],
     ["Preview a deployment", "swarmctl stack deploy --dry-run"],
     ["Take over a project that Docker Compose is running", "swarmctl stack deploy --adopt"],
   ],
@@ -83,7 +84,12 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
       const message =
         flags.message ??
-        toMessage(describeScope(await context.describeCommit(prepared.input.dir), flags));
+        toMessage(
+          describeScope(
+            prepared.project?.message ?? (await context.describeCommit(prepared.input.dir)),
+            flags,
+          ),
+        );
       const specs = listPlannedSpecs(prepared);
       const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
         applyPlan(
@@ -135,7 +141,7 @@ export async function showPlan(
     ...known,
     ...anonymous.risks.filter(({ risk }) => !known.some((it) => it.risk === risk)),
   ];
-  const reverts = findReverts(prepared.input, plan);
+  const reverts = findReverts(prepared.input, plan, risks);
   printFindings(context, [
     ...losses,
     ...doubts,

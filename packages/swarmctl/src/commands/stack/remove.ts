@@ -19,6 +19,7 @@ import { removeParts } from "../../stack/apply/remove-parts.ts";
 import { removeStackHistory } from "../../stack/history/stack-history.ts";
 import type { Removal, RemovedKind } from "../../stack/plan/find-removals.ts";
 import { type Described, loadPresent, nameOf, ofStack, type Present } from "../../stack/present.ts";
+import { tellKeptVariables } from "../../stack/stored/keep-project.ts";
 
 interface Flags extends YesFlag {
   readonly detach: boolean;
@@ -49,6 +50,7 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     for (const [stack, removed] of parts) {
       const services = removed.filter(({ kind }) => kind === "service").map(({ name }) => name);
       await adviseRestore(context, stack, services);
+      await tellKeptVariables(context, stack);
       await tellHostnames(context, ofStack(present.services, stack));
     }
   },

@@ -10,11 +10,11 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, flagName } from "../../operations/command/define-command.ts";
 import { toMessage } from "../../operations/history/messages.ts";
 import { listRelativeMounts } from "../../stack/home/relative-mounts.ts";
-import { loadStackFiles } from "../../stack/load/load-files.ts";
 import { formatPlan } from "../../stack/plan/format-plan.ts";
 import { unfoldStack } from "../../stack/plan/pod-parts.ts";
 import { withPreparedStack } from "../../stack/prepare.ts";
 import { listVersions } from "../../stack/present.ts";
+import { openProject } from "../../stack/stored/open-project.ts";
 import type { Change } from "../../ui/session/changes.ts";
 import type { CommandAction, Failure } from "../../view-model/session.ts";
 import { backupRestore, reviewRestore } from "../backup/restore.ts";
@@ -129,7 +129,7 @@ async function deploy(
 
 /** The command would resolve a relative bind mount without reading it, and so give the service an empty directory. */
 async function checkSelfContained(context: CommandContext, name: string): Promise<void> {
-  const files = await loadStackFiles(context, { file: [composeFile], strict: true }, name);
+  const { files } = await openProject(context, { file: [composeFile], strict: true }, name);
   const stack = files.compose.toStack(files.loaded, new files.compose.Problems());
   const [mount] = listRelativeMounts(context, files, stack);
   if (mount) throw needsDirectory(`the mount of ${mount.written} in services.${mount.part.key}`);

@@ -19,6 +19,8 @@ import { type EarlyRole, findEarlyRoles, listEarlyChanges } from "../plan/plan-h
 import { groupServices } from "../plan/service-groups.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 import { listVersions, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
+import { storeWithDeployment } from "../stored/keep-project.ts";
+import { limitRights } from "../stored/limit-rights.ts";
 import { awaitGone, withRuns } from "./await-gone.ts";
 import type { DeploymentLease } from "./deployment-lease.ts";
 import { ExpectedSpecs } from "./expected-specs.ts";
@@ -39,7 +41,10 @@ export async function applyPlan(
   options: WriteOptions,
   { message, specs }: Pick<Change, "message" | "specs">,
 ): Promise<void> {
-  const context = asReviewed(given, prepared.acceptedCodes);
+  const context = asReviewed(
+    limitRights(given, prepared.project?.authority),
+    prepared.acceptedCodes,
+  );
   const change = {
     stack: prepared.plan.stack,
     cause: "deploy",
@@ -53,6 +58,7 @@ export async function applyPlan(
     only: prepared.input.stack.isPartial
       ? prepared.plan.services.map(({ wanted }) => wanted.name)
       : undefined,
+    ...storeWithDeployment(given, prepared.plan.stack, prepared.project),
   };
   await withRevision(context, change, async (lease, present) => {
     await prepared.recordHome?.();
@@ -365,7 +371,8 @@ class Deployment {
     try {
       this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
       // Services that were new together in the first plan can now look like a writer that joins another.
-      const losses = this.#prepared.risks?.filter(({ risk }) => risk?.startsWith("drop:")) ?? [];
+      const losses =
+        this.#prepared.risks?.filter(({ risk = "" }) => /^(?:drop|revert|clear):/.test(risk)) ?? [];
       await confirmRisks({ ...quiet, confirm: undefined }, losses, "the stack has changed");
     } catch (error) {
       if (!(error instanceof CliError) || error.kind !== "failed") throw error;

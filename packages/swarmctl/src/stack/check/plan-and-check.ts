@@ -10,6 +10,7 @@ import type { Compose } from "../load/load-files.ts";
 import { type Changes, listChanges } from "../plan/list-changes.ts";
 import { type PlanInput, planStack, type StackPlan } from "../plan/plan.ts";
 import { listVersions, loadPresent } from "../present.ts";
+import type { ProjectPlan } from "../stored/keep-project.ts";
 import { checkReruns, checkUnpublishedPorts } from "./check-meaning.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
@@ -27,6 +28,7 @@ export interface Prepared extends Consents {
   /** What the adopted containers have outside their mounts. */
   readonly ownFiles?: OwnFilesReview | undefined;
   readonly recordHome?: () => Promise<void>;
+  readonly project?: ProjectPlan;
 }
 
 /** Planning attempts while another client keeps changing the stack. The delay grows by one step per attempt. */

@@ -4,6 +4,8 @@ import { checkStackVisible } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { withMissing } from "../../operations/history/obstacles.ts";
 import { loadPresent } from "../present.ts";
+import { describeOutdated } from "../stored/project-files.ts";
+import { findStoredProject } from "../stored/variables.ts";
 import { isSameRelease, judgeHistory, specsOf } from "./judge-revisions.ts";
 import { loadStackHistory, type StackRevision } from "./stack-history.ts";
 
@@ -19,9 +21,10 @@ export async function listRevisions(
   context: CommandContext,
   stack: string,
 ): Promise<StackRevisions> {
-  const [stored, present] = await Promise.all([
+  const [stored, present, project] = await Promise.all([
     loadStackHistory(context.client, stack),
     loadPresent(context, stack),
+    findStoredProject(context.client, stack),
   ]);
   const specs = specsOf(present, stack);
   const history = judgeHistory(stored, present, stack);
@@ -44,5 +47,6 @@ export async function listRevisions(
     notes.push("the history starts with the stack's next deployment by swarmctl");
   else if (latest.specs && !isUndecided(latest.outcome) && !isSameRelease(latest, specs))
     notes.push(`the stack's services have changed since revision ${latest.number}`);
+  if (project.isOutdated) notes.push(describeOutdated(project.currentRevision));
   return { revisions: await withMissing(context.client, listed), notes };
 }

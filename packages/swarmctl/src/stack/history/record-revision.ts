@@ -33,7 +33,14 @@ import {
   saveRevision,
 } from "./stack-history.ts";
 
-export interface Change extends LeaseTerms {
+export interface RevisionHooks {
+  /** Runs under the lease, before anything changes. */
+  readonly onBegin?: (() => Promise<void>) | undefined;
+  /** Receives the number of the revision that describes the change, once or twice. A failure is only a warning. */
+  readonly onRevision?: ((number: number) => Promise<void>) | undefined;
+}
+
+export interface Change extends LeaseTerms, RevisionHooks {
   readonly message: string;
   /** The specs that the stack's services are to have. */
   readonly specs: readonly ServiceSpec[];
@@ -62,6 +69,7 @@ export async function withRevision(
 ): Promise<void> {
   const lease = new DeploymentLease(context, planned);
   await lease.hold(async () => {
+    await planned.onBegin?.();
     const [history, present] = await Promise.all([
       loadStackHistory(context.client, planned.stack),
       loadPresent(context, planned.stack),
@@ -125,7 +133,7 @@ async function recordBefore(
   const history = await closeHistory(context, change, judged);
   // Scaling and restarts cannot leave a mix of releases.
   if (isSameRelease({ specs }, specsOf(present, stack))) return;
-  await addRevision({ client, stack, networks: present.networks }, history, {
+  const number = await addRevision({ client, stack, networks: present.networks }, history, {
     createdAt: Math.floor(now()),
     cause,
     outcome: "in progress",
@@ -134,6 +142,7 @@ async function recordBefore(
     isUnreleased: true,
     specs,
   });
+  await change.onRevision?.(number);
 }
 
 /** Whether the revision is an unfinished deployment of these specs, which a repeated command continues. */
@@ -196,9 +205,10 @@ async function recordAfter(
     failure ?? (isDetached ? "in progress" : isUnreleased ? "held" : judgeOthers(change, present));
   const last = history.at(-1);
   const latest = last && { ...last, specs: last.specs && resolvePlaceholders(last.specs, present) };
+  let number = latest?.number ?? 0;
   const add = async (summary: string): Promise<void> => {
     const revision = { cause, outcome, changes: summary, message, isUnreleased, specs };
-    await addRevision(target, history, { ...revision, createdAt: Math.floor(now()) });
+    number = await addRevision(target, history, { ...revision, createdAt: Math.floor(now()) });
   };
   if (changes !== "") {
     // `stack rm` may have run in the meantime.
@@ -223,7 +233,16 @@ async function recordAfter(
     isSameRelease(latest, specs)
   ) {
     await saveRevision(target, { ...latest, outcome, isUnreleased, isUnattended: false });
+  } else if (change.onRevision && specs.length > 0 && !mayDescribe(latest, specs)) {
+    // The files match what other commands have made of the stack, and no revision has that yet.
+    await add(describeDifferences(latest?.specs ?? [], specs).join("; "));
   }
+  if (number > 0) await change.onRevision?.(number);
+}
+
+/** A revision that was too large to keep cannot be compared. */
+function mayDescribe(revision: StackRevision | undefined, specs: readonly ServiceSpec[]): boolean {
+  return revision !== undefined && (revision.specs === undefined || isSameRelease(revision, specs));
 }
 
 /** A revision has the specs of all services, so it is no better than those that the change has left alone. */

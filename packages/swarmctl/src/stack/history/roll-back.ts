@@ -15,6 +15,7 @@ import type { Step } from "../apply/steps.ts";
 import type { WriteOptions } from "../apply/write-changes.ts";
 import { claimKeys, givesUpClaim } from "../plan/claims.ts";
 import { listVersions, loadPresent, nameOf, type Present } from "../present.ts";
+import { storeWithRollback } from "../stored/keep-project.ts";
 import { awaitUnchanged } from "./await-unchanged.ts";
 import { judgeHistory, specsOf } from "./judge-revisions.ts";
 import {
@@ -86,7 +87,8 @@ export async function applyRollback(
   const context = asReviewed(given, toAcceptedCodes({ force: revision.isUnreleased }));
   const cause = toRollbackCause(revision);
   const pending = rollback.steps.map(nameStep);
-  const change = { ...rollback, cause, intent: cause, pending, message, isDetached };
+  const hooks = await storeWithRollback(given, stack, revision.number);
+  const change = { ...rollback, ...hooks, cause, intent: cause, pending, message, isDetached };
   await withRevision(context, change, async (lease, present) => {
     // Until the lease was taken, an earlier deployment could still write.
     const isStale = listVersions(present, stack) !== listVersions(rollback.present, stack);

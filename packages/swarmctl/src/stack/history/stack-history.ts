@@ -55,7 +55,7 @@ export async function loadStackHistory(
   }));
 }
 
-/** Throws RpcError if another client has added a revision since `history` was read. */
+/** Returns the revision's number. Throws RpcError if another client has added a revision since `history` was read. */
 export async function addRevision(
   { client, networks, stack }: HistoryTarget,
   history: readonly StackRevision[],
@@ -65,7 +65,7 @@ export async function addRevision(
   }: Omit<StackRecord, "number" | "images" | "author" | "isUnattended"> & {
     readonly specs: readonly ServiceSpec[];
   },
-): Promise<void> {
+): Promise<number> {
   const number = (history.at(-1)?.number ?? 0) + 1;
   const changes = revision.changes.slice(0, changesLengthMax);
   const record = {
@@ -89,6 +89,7 @@ export async function addRevision(
   for (const { resource } of removable.slice(0, Math.max(0, history.length + 1 - revisionsMax))) {
     await removeRecord(client, resource);
   }
+  return number;
 }
 
 /** Writes nothing if the revision is unchanged. */

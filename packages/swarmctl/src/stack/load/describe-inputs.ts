@@ -3,13 +3,14 @@
 import { relative } from "node:path";
 import type { PortConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "@swarmkit/spec/compose";
+import { nameSome } from "@swarmkit/spec/parse";
 import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { toPrintable } from "../../format/printable.ts";
 import { formatPorts } from "../../format/rows/ports.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { StackPlan } from "../plan/plan.ts";
 
-export function describeFiles({ sources }: LoadedProject, directory: string): string {
+export function describeFiles({ sources, variables }: LoadedProject, directory: string): string {
   const show = (path: string): string =>
     path === "-" ? "standard input" : relative(directory, path);
   const files = sources.files.map((path, index) => {
@@ -18,7 +19,9 @@ export function describeFiles({ sources }: LoadedProject, directory: string): st
       ? `${show(path)} (merged automatically)`
       : show(path);
   });
-  return `Using ${toPrintable([...files, ...sources.others.map(show)].join(", "))}\n`;
+  const taken = new Set(variables.taken.flatMap(({ isRemoved, name }) => (isRemoved ? [] : name)));
+  const stored = taken.size === 0 ? [] : [`stored variables (${nameSome([...taken])})`];
+  return `Using ${toPrintable([...files, ...sources.others.map(show), ...stored].join(", "))}\n`;
 }
 
 /** Returns a line for each service that publishes ports, and marks the ports that are not open yet. */

@@ -22,11 +22,11 @@ export async function loadStackFiles(
   context: CommandContext,
   flags: FlagValues<FileFlags>,
   name: string | undefined,
-  { keepsVariables = false }: { readonly keepsVariables?: boolean } = {},
+  more: Pick<ProjectOptions, "keepsVariables" | "stored"> = {},
 ): Promise<StackFiles> {
   const compose = await import("./compose.ts");
   const problems = new compose.Problems();
-  const options = { ...toProjectOptions(context, flags), name, keepsVariables };
+  const options = { ...toProjectOptions(context, flags), name, ...more };
   const pathVariables = new Set<string>();
   const loaded = await carryOut(compose.loadProject(options, problems), async (path) => {
     const file = await readText(context, path);

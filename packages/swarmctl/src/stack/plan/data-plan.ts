@@ -35,6 +35,8 @@ export interface WantedData {
   readonly isNamed: boolean;
   readonly spec: DeepPartial<SecretSpec & ConfigSpec>;
   readonly data: Uint8Array;
+  /** The data is unknown, so the version in use stays. */
+  readonly isKept?: true;
 }
 
 export type DataStep = { readonly wanted: WantedData } & (

@@ -1,5 +1,6 @@
 // A plan lists the fields that change. These warnings name what a deployment takes away, which is easy to overlook there.
 import type { Finding, ServiceSpec } from "@swarmkit/proto/types";
+import { nameRisk } from "@swarmkit/spec/admission";
 import { toWarning } from "@swarmkit/spec/local-data-operations";
 import { nameSome } from "@swarmkit/spec/parse";
 import { toMs } from "../../format/time.ts";
@@ -7,8 +8,17 @@ import { nameOf, ofStack } from "../present.ts";
 import { type DataObject, isVersionOf, listDataIds } from "./data-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
 
-export function findReverts(input: PlanInput, plan: StackPlan): readonly Finding[] {
-  return plan.isRedacted ? [] : [...findUndoneRotations(input, plan), ...findLostVariables(plan)];
+/** Leaves out the secrets for which the leader has raised one of the `risks`. */
+export function findReverts(
+  input: PlanInput,
+  plan: StackPlan,
+  risks: readonly Pick<Finding, "risk">[],
+): readonly Finding[] {
+  if (plan.isRedacted) return [];
+  const rotations = findUndoneRotations(input, plan).filter(({ subject }) =>
+    risks.every(({ risk }) => risk !== nameRisk("revert", plan.stack, `secret/${subject}`)),
+  );
+  return [...rotations, ...findLostVariables(plan)];
 }
 
 /** The data in the files may be the very secret that has leaked. */

@@ -84,7 +84,12 @@ export function planAllData({
     secret: byName<DataObject>(present.secrets),
     config: byName<DataObject>(present.configs),
   };
-  return data.map((wanted) => planData(wanted, known[wanted.kind], present.clusterId, comparisons));
+  return data.map((wanted) => {
+    if (!wanted.isKept) return planData(wanted, known[wanted.kind], present.clusterId, comparisons);
+    const step = planHiddenData(wanted, present);
+    // New labels would have the digest of the unknown data.
+    return step.kind === "label" ? { ...step, kind: "keep" } : step;
+  });
 }
 
 function toReferences(

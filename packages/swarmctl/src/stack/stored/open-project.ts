@@ -1,0 +1,210 @@
+// Loads what a deployment is made from: the files of a checkout or of the swarm, and the variables of both.
+
+import type { ProjectFiles, ProjectVariable } from "@swarmkit/proto/types";
+import { combineLimits } from "@swarmkit/spec/admission";
+import type { LoadedProject } from "@swarmkit/spec/compose";
+import { nameSome } from "@swarmkit/spec/parse";
+import { CliError, usageError } from "../../base/errors.ts";
+import { toPrintable } from "../../format/printable.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import {
+  type FlagRecords,
+  type FlagValues,
+  flagName,
+} from "../../operations/command/define-command.ts";
+import { revisionFlag } from "../../operations/history/revision-flag.ts";
+import type { FileFlags } from "../load/file-flags.ts";
+import { loadData, loadSeccompProfiles } from "../load/load-data.ts";
+import {
+  carryOut,
+  loadStackFiles,
+  readText,
+  type StackFiles,
+  toProjectOptions,
+} from "../load/load-files.ts";
+import { uploadBinds } from "../load/upload-binds.ts";
+import { unfoldStack } from "../plan/pod-parts.ts";
+import { chooseStack } from "../project/find-project.ts";
+import { withoutBuildSecrets } from "./kept-parts.ts";
+import { type Authority, limitRights } from "./limit-rights.ts";
+import { describeOutdated, loadStoredFiles, type StoredFiles } from "./project-files.ts";
+import { confineToFiles, RecordedFiles } from "./project-sources.ts";
+import { findStoredProject } from "./variables.ts";
+
+export interface StoredFlags {
+  readonly stored: boolean;
+  readonly revision: number;
+}
+
+export const storedFlags: FlagRecords<StoredFlags> = {
+  stored: {
+    kind: "switch",
+    summary: "use the files and variables that the swarm stores, and none from this machine",
+  },
+  revision: { ...revisionFlag, summary: "like --stored, with the files of this revision" },
+};
+
+export type SourceFlags = FlagValues<
+  FileFlags &
+    StoredFlags & {
+      readonly adopt: boolean;
+      readonly build: boolean;
+      readonly quiet: boolean;
+      readonly uploadBinds: boolean;
+      readonly withRegistryAuth: boolean;
+      /** No flag sets it. A user interface passes the files that its user has edited. */
+      readonly storedFiles: StoredFiles;
+    }
+>;
+
+export interface OpenProject<Flags extends SourceFlags = SourceFlags> {
+  /** Has the project's files, and the rights that it may be deployed with. */
+  readonly context: CommandContext;
+  /** With those that stored files were deployed with. */
+  readonly flags: Flags;
+  readonly files: StackFiles;
+  /** Undefined for a checkout. */
+  readonly stored: StoredFiles | undefined;
+  readonly recorded: RecordedFiles;
+  readonly authority: Authority | undefined;
+}
+
+/** These would take something from this machine. */
+const localFlags = [
+  "file",
+  "composeFile",
+  "envFile",
+  "projectDirectory",
+  "adopt",
+  "build",
+  "uploadBinds",
+] as const;
+
+/** Throws CliError if the files are unusable. */
+export async function openProject<Flags extends SourceFlags>(
+  given: CommandContext,
+  givenFlags: Flags,
+  givenName: string | undefined,
+): Promise<OpenProject<Flags>> {
+  const { flags, name, stored } = await chooseSource(given, givenFlags, givenName);
+  const recorded = new RecordedFiles(stored ? confineToFiles(given, stored.project) : given);
+  const { context } = recorded;
+  const stack = name ?? (await findName(context, flags));
+  const variables = await revealVariables(context, stack).catch(async (error: Error) => {
+    // Invalid files have their own exit code, even without a manager.
+    await loadStackFiles(context, flags, stack).catch((invalid: unknown) => {
+      context.tell(`Warning: the stored variables are unknown: ${toPrintable(error.message)}\n`);
+      throw invalid;
+    });
+    throw error;
+  });
+  const options = { stored: { variables, isCheckout: stored === undefined } };
+  const own = await loadStackFiles(context, flags, stack, options);
+  const files = stored ? { ...own, loaded: withoutBuildSecrets(own.loaded) } : own;
+  checkImages(files.loaded, flags, stored);
+  const authority = findAuthority(files.loaded, stored);
+  return { context: limitRights(context, authority), flags, files, stored, recorded, authority };
+}
+
+/** Returns the files that a deployment from the checkout would store. */
+export async function readCheckout(
+  given: CommandContext,
+  flags: SourceFlags,
+  name: string,
+): Promise<ProjectFiles> {
+  const { context, files, recorded } = await openProject(given, flags, name);
+  // Only the reads matter here. A file that is missing is a difference.
+  const problems = new files.compose.Problems();
+  const written = unfoldStack(files.compose.toStack(files.loaded, problems));
+  const stack = await uploadBinds(context, written, problems, flags.uploadBinds === true);
+  await loadData(context, { ...stack, secrets: [] }, problems);
+  await loadSeccompProfiles(context, stack.services, problems);
+  return recorded.collect(files, flags);
+}
+
+async function chooseSource<Flags extends SourceFlags>(
+  context: CommandContext,
+  flags: Flags,
+  given: string | undefined,
+): Promise<{ flags: Flags; name: string | undefined; stored?: StoredFiles }> {
+  if (!flags.stored && !flags.revision && !flags.storedFiles) return { flags, name: given };
+  const local = localFlags.find((key) => flags[key]);
+  if (local !== undefined)
+    throw usageError(
+      `${flagName(local)} cannot be used with stored files`,
+      "they are deployed without anything from this machine",
+      "omit the flag, or deploy from the project's directory",
+    );
+  const name = await chooseStack(context, given);
+  const stored = flags.storedFiles ?? (await loadStoredFiles(context.client, name, flags.revision));
+  const { author, revision } = stored.version;
+  if (stored.isOutdated)
+    throw new CliError("failed", {
+      what: `cannot use the stored files of stack ${name}`,
+      why: describeOutdated(revision),
+      remedy: `deploy from the project's directory, or add --revision ${revision} to go back to them`,
+    });
+  if (flags.quiet !== true)
+    context.tell(`Stored files of revision ${revision}, by ${toPrintable(author)}\n`);
+  const { buildsAll, composeFiles, directory, profiles, uploadsBinds } = stored.project;
+  const own = {
+    file: composeFiles,
+    projectDirectory: directory,
+    profile: flags.profile ?? profiles,
+  };
+  return { name, stored, flags: { ...flags, ...own, build: buildsAll, uploadBinds: uploadsBinds } };
+}
+
+/** Loading the files reports their problems. */
+async function findName(context: CommandContext, flags: SourceFlags): Promise<string | undefined> {
+  const { findProjectName, Problems } = await import("../load/compose.ts");
+  const loading = findProjectName(toProjectOptions(context, flags), new Problems());
+  return (await carryOut(loading, (path) => readText(context, path))) || undefined;
+}
+
+/** Asks first whether there are any, because revealing them is audited. */
+async function revealVariables(
+  { client }: CommandContext,
+  stack: string | undefined,
+): Promise<readonly ProjectVariable[]> {
+  if (stack === undefined) return [];
+  if ((await findStoredProject(client, stack)).variables.length === 0) return [];
+  return (await client.call("RevealProject", { stack })).variables;
+}
+
+/** An image's name chooses the registry credentials that the service gets, and the tag that a build overwrites. */
+function checkImages(
+  { project, variables }: LoadedProject,
+  { build, withRegistryAuth }: SourceFlags,
+  stored: StoredFiles | undefined,
+): void {
+  const authors = [...variables.inImages, ...(stored?.version.limit ? [stored.version] : [])];
+  const isBuilt = [...project.services.values()].some(
+    (it) => !stored && it.build && it.image && (build || it.pull_policy === "build"),
+  );
+  if (authors.length === 0 || !(isBuilt || withRegistryAuth)) return;
+  const names = variables.inImages.map(({ name }) => name);
+  throw new CliError("auth", {
+    what: `cannot ${isBuilt ? "build the images" : "send your registry credentials"}`,
+    why: `a deployer has chosen the images' names, in ${names.length > 0 ? `the stored ${nameSome(names)}` : "the stored files"}`,
+    remedy: `deploy from the project's directory, and set the images' variables in your shell${isBuilt ? "" : ", or omit --with-registry-auth"}`,
+  });
+}
+
+function findAuthority(
+  { variables }: LoadedProject,
+  stored: StoredFiles | undefined,
+): Authority | undefined {
+  const foreign = variables.taken.filter(({ limit }) => limit !== undefined);
+  const limit = combineLimits([stored?.version, ...foreign].map((it) => it?.limit));
+  if (limit === undefined) return undefined;
+  const names = nameSome([...new Set(foreign.map(({ name }) => name))]);
+  const [what, how] = stored?.version.limit
+    ? ["stored files", "review them with 'swarmctl stack files diff', and deploy from a checkout"]
+    : [
+        `stored ${names}`,
+        "review the values with 'swarmctl stack env ls --show-values', and repeat the change with 'stack env set' or 'stack env rm'",
+      ];
+  const remedy = `a deployment with the ${what} has only the rights of ${limit.writers.join(" and ")}, who made the last change; to use your own, ${how}`;
+  return { limit, remedy };
+}

@@ -1,0 +1,58 @@
+// The swarmctl of 0.5.0, from its own sources, deploys a stack whose project this release has stored.
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose's syntax
+import { expect, test } from "vitest";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import { checkOutRelease, hasReleaseFor } from "../../../scripts/lib/swarm/previous-release.ts";
+import { ProjectWorld, toCompose } from "./project-world.ts";
+
+const commit = "871faf7f";
+const hasRelease = await hasReleaseFor("deployments by the swarmctl of 0.5.0", commit);
+
+async function importOlder() {
+  const source = `${await checkOutRelease(commit)}/packages/swarmctl/src`;
+  const { runSwarmctl } = await import(`${source}/testing/run-swarmctl.ts`);
+  const older = await import(`${source}/client/rpc-error.ts`);
+  const convert = (error: unknown) => {
+    if (!(error instanceof RpcError)) throw error;
+    throw new older.RpcError(error.status, error.message, false, error.finding);
+  };
+  return (line, options) => {
+    const connect = async (target) => {
+      const client = await options.world.connect(target);
+      return { ...client, call: (name, request) => client.call(name, request).catch(convert) };
+    };
+    return runSwarmctl(line, { ...options, world: { ...options.world, connect } });
+  };
+}
+
+const checkout = (image: string, key: string) => ({
+  "compose.yaml": toCompose(
+    { image, secrets: ["key"] },
+    { secrets: { key: { environment: "KEY" } } },
+  ),
+  ".env": `KEY=${key}`,
+});
+
+test.runIf(hasRelease)("0.5.0 deploys and removes a stack with a stored project", async () => {
+  const program = await importOlder();
+  const world = await ProjectWorld.start();
+  await world.ctl("stack deploy shop", { files: checkout("web:1", "leaked") });
+  await world.ctl("stack deploy shop", { files: checkout("web:1", "new") });
+  expect(await world.ctl("stack history shop")).not.toContain("outdated");
+
+  const stale = { program, files: checkout("web:2", "leaked"), exitCode: 1 };
+  expect(await world.ctl("stack deploy shop", stale)).toContain(
+    "would return to data that was replaced",
+  );
+  await world.ctl("stack deploy shop", { program, files: checkout("web:2", "new") });
+  expect([world.container()?.image, world.secretOf()]).toEqual(["web:2", "new"]);
+  expect(await world.ctl("stack history shop")).toContain(
+    "Note: the stored files are outdated: they belong to revision 2",
+  );
+  await world.ctl("stack deploy --stored shop", { exitCode: 1 });
+
+  await world.ctl("stack deploy shop", { files: checkout("web:2", "new") });
+  expect(await world.ctl("stack history shop")).not.toContain("outdated");
+  await world.ctl("stack rm shop", { program });
+  expect([...world.stored.keys()].filter((name) => name.startsWith("stack-files"))).toEqual([]);
+});
