@@ -31,7 +31,9 @@ export interface EnginePermit {
   readonly show?: (response: string) => string;
 }
 
-const containerReads = ["json", "logs", "stats", "changes"].map((it) => `GET containers/${it}`);
+const containerReads = ["json", "logs", "stats", "changes", "pull"].map(
+  (it) => `GET containers/${it}`,
+);
 const containerSessions = [
   ...["attach", "exec", "forward", "resize"].map((it) => `POST containers/${it}`),
   ...["GET", "HEAD", "PUT"].map((method) => `${method} containers/archive`),

@@ -50,6 +50,8 @@ const rules: readonly Rule[] = [
       ...["json", "logs", "top", "stats", "archive", "export", "changes"].map(
         (what) => `containers/*/${what}`,
       ),
+      // swarmd answers this one itself, because the container does not exist yet.
+      "containers/*/pull",
       "images/json",
       "images/get",
       "images/**/get",

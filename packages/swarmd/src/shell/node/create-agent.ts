@@ -19,6 +19,7 @@ import { HostMonitor } from "../worker/agent/host-monitor.ts";
 import { Journal } from "../worker/agent/journal.ts";
 import type { LeaseRunner } from "../worker/agent/lease-runner.ts";
 import { projectTarget } from "../worker/agent/project-target.ts";
+import { pullTarget } from "../worker/agent/pull-target.ts";
 import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
@@ -138,6 +139,7 @@ async function listTargets(
   );
   return [
     readOnlyTarget(usagePathPrefix, (query) => usage.serve(query)),
+    pullTarget((taskName) => executor.findPull?.(taskName)),
     ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),
     ...(projects ? [projectTarget(projects)] : []),
   ];

@@ -40,7 +40,7 @@ async function call(keyId: string, line: string, body = "{}", nodeId = "worker1"
 
 const words = "containers exec images volumes networks system info version events".split(" ");
 const actions =
-  "json logs top stats archive export changes wait resize attach exec start stop kill restart pause unpause rename update create load prune tag connect disconnect get history df";
+  "json logs top stats archive export changes pull wait resize attach exec start stop kill restart pause unpause rename update create load prune tag connect disconnect get history df";
 
 /** Every method with every path of up to three of these segments, which includes all that nodes allow. */
 function everyRequest(target: string): readonly string[] {
@@ -54,7 +54,7 @@ function everyRequest(target: string): readonly string[] {
     .concat("POST /swarmd/volumes/shop_data/export");
 }
 
-const reads = ["changes", "json", "logs", "stats"].map((it) => `GET /containers/ID/${it}`);
+const reads = ["changes", "json", "logs", "pull", "stats"].map((it) => `GET /containers/ID/${it}`);
 const sessions = [
   ...["GET", "HEAD", "PUT"].map((method) => `${method} /containers/ID/archive`),
   ...["attach", "exec", "resize"].map((it) => `POST /containers/ID/${it}`),

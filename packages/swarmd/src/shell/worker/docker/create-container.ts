@@ -2,6 +2,7 @@
 
 import { mkdir } from "node:fs/promises";
 import type { Mount, Task } from "@swarmkit/proto/types";
+import { taskName } from "@swarmkit/spec";
 import type { MemberRole } from "@swarmkit/spec/pods";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions, MountSettings } from "dockerode";
@@ -64,7 +65,8 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   if (spec === undefined) throw new Error(`task ${task.id} has no container spec`);
   const policy = readTaskPolicy(pullPolicy, spec);
   const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
-  const image = await orAborted(ensuring, signal);
+  const name = taskName(creation.wholeTask);
+  const image = await images.follow(name, spec.image, orAborted(ensuring, signal));
   const named = nameVolumes(
     leaveMovedVolumesEmpty(creation.wholeTask),
     creation.member,

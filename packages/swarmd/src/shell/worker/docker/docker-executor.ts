@@ -22,6 +22,7 @@ import type {
   OutputOptions,
   OutputPiece,
   ProjectHost,
+  PullProgress,
   TaskPorts,
   TaskReadings,
   TaskTrace,
@@ -190,6 +191,10 @@ export class DockerExecutor implements Executor {
       () => this.#nodeId,
       () => this.engineRevision,
     );
+  }
+
+  findPull(taskName: string): PullProgress | undefined {
+    return this.#images.findPull(taskName);
   }
 
   get faults(): readonly HostFault[] {

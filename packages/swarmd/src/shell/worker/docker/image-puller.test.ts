@@ -98,3 +98,30 @@ test("the engine gets a service's credentials only for the registry that they na
   }
   expect(sent).toEqual([auth, btoa("{}")]);
 });
+
+test("a task's pull is reported while the task waits for it", async () => {
+  const lines = [
+    { id: "1", status: "Pulling from shop" },
+    { id: "old", status: "Already exists" },
+    ...["a", "b", "c"].map((id) => ({ id, status: "Pulling fs layer" })),
+    { id: "a", status: "Downloading", progressDetail: { current: 10, total: 100 } },
+    { id: "b", status: "Downloading", progressDetail: { current: 20, total: 50 } },
+    { id: "a", status: "Download complete" },
+    { id: "a", status: "Extracting", progressDetail: { current: 1, total: 100 } },
+    { id: "a", status: "Pull complete" },
+  ];
+  const asked = Promise.withResolvers<ServerResponse>();
+  pull = asked.resolve;
+  const puller = new ImagePuller(engine);
+  const pulled = puller.follow("web.1.x", "shop:1", puller.ensure("shop:1", ""));
+  const response = await asked.promise;
+  const find = () => puller.findPull("web.1.x");
+  response.writeHead(200).write(lines.map((it) => `${JSON.stringify(it)}\n`).join(""));
+  await expect.poll(find).toEqual({ layers: 3, completeLayers: 1, bytes: 120, totalBytes: 0 });
+  response.write('{"id": "c", "status": "Download complete"}\n');
+  await expect.poll(find).toMatchObject({ bytes: 120, totalBytes: 150 });
+  expect(puller.findPull("db.1.y")).toBeUndefined();
+  response.end();
+  await pulled;
+  expect(find()).toBeUndefined();
+});

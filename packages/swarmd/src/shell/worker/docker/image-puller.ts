@@ -9,9 +9,10 @@ import { wireTexts } from "@swarmkit/spec/text";
 import type { ContainerCreateOptions, ImageInfo } from "dockerode";
 import type { ImageHealthCheck } from "../../../core/container/health-monitor.ts";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
-import { ExecutorError, type FetchBlob } from "../executor/port.ts";
+import { ExecutorError, type FetchBlob, type PullProgress } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";
+import { PullTally } from "./pull-progress.ts";
 import { pullPushedImage } from "./pull-pushed-image.ts";
 
 export interface FoundImage extends ImageUse {
@@ -27,6 +28,10 @@ export class ImagePuller {
   ledger: ImageLedger | undefined;
   readonly #engine: Engine;
   readonly #ensuring: Map<string, Promise<FoundImage>> = new Map();
+  /** The pulls in progress, by reference. */
+  readonly #tallies: Map<string, PullTally> = new Map();
+  /** The reference that each task is waiting for, by the task's name. */
+  readonly #awaited: Map<string, string> = new Map();
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -56,6 +61,16 @@ export class ImagePuller {
     return await ensuring;
   }
 
+  /** Until `ensuring` settles, `findPull` reports the pull of the reference as that of the task. */
+  async follow<T>(taskName: string, reference: string, ensuring: Promise<T>): Promise<T> {
+    this.#awaited.set(taskName, reference);
+    return await ensuring.finally(() => this.#awaited.delete(taskName));
+  }
+
+  findPull(taskName: string): PullProgress | undefined {
+    return this.#tallies.get(this.#awaited.get(taskName) ?? "")?.progress;
+  }
+
   async #ensure(
     reference: string,
     authentication: string,
@@ -74,19 +89,38 @@ export class ImagePuller {
       there || !this.ledger
         ? undefined
         : await this.#engine.listImages().then(toImageNames, () => undefined);
-    if (there === undefined) await this.#pull(reference, authentication, isRefreshed);
+    if (there === undefined)
+      await this.#count(reference, (tally) =>
+        this.#pull(reference, authentication, isRefreshed, tally),
+      );
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
     const volumes = Object.keys(image?.Config.Volumes ?? {});
     const [names, healthCheck] = [listImageNames(image ?? {}), toHealthCheck(image?.Config)];
     return { id: image?.Id ?? "", names, reference, before, volumes, healthCheck };
   }
 
-  async #pull(reference: string, authentication: string, isRefreshed: boolean): Promise<void> {
+  /** Tasks with different credentials pull separately, and then the last pull stands for all of them. */
+  async #count(reference: string, pull: (tally: PullTally) => Promise<void>): Promise<void> {
+    const tally = new PullTally();
+    this.#tallies.set(reference, tally);
+    try {
+      await pull(tally);
+    } finally {
+      if (this.#tallies.get(reference) === tally) this.#tallies.delete(reference);
+    }
+  }
+
+  async #pull(
+    reference: string,
+    authentication: string,
+    isRefreshed: boolean,
+    tally: PullTally,
+  ): Promise<void> {
     if (isPushedImage(reference) && this.fetchBlob !== undefined) {
-      return await pullPushedImage(this.#engine, this.fetchBlob, reference);
+      return await pullPushedImage(this.#engine, this.fetchBlob, reference, tally);
     }
     const credentials = registryAuthFor(reference, authentication);
-    const reason = await this.#engine.pullImage(withTag(reference), credentials);
+    const reason = await this.#engine.pullImage(withTag(reference), credentials, tally);
     if (reason === undefined) return;
     const need = isRefreshed ? "the service's pull policy is always" : "it is not on this node";
     throw new ExecutorError(

@@ -1,4 +1,54 @@
 import { createInterface } from "node:readline";
+import type { PullProgress } from "../executor/port.ts";
+
+/** A line of the engine's progress stream. */
+interface PullLine {
+  readonly error?: string;
+  readonly id?: string;
+  readonly status?: string;
+  readonly progressDetail?: { readonly current?: number; readonly total?: number };
+}
+
+interface Layer {
+  bytes: number;
+  /** Undefined until the download starts. */
+  totalBytes: number | undefined;
+  isComplete: boolean;
+}
+
+/** Engines refuse images with more than 128 layers. */
+const layersMax = 1000;
+
+/** Adds up the progress of the layers that the engine lacks. */
+export class PullTally {
+  readonly #layers = new Map<string, Layer>();
+
+  get progress(): PullProgress {
+    const layers = [...this.#layers.values()];
+    const isKnown = layers.every(({ totalBytes }) => totalBytes !== undefined);
+    return {
+      layers: layers.length,
+      completeLayers: layers.filter(({ isComplete }) => isComplete).length,
+      bytes: layers.reduce((sum, { bytes }) => sum + bytes, 0),
+      totalBytes: isKnown ? layers.reduce((sum, { totalBytes = 0 }) => sum + totalBytes, 0) : 0,
+    };
+  }
+
+  add({ id = "", progressDetail, status }: PullLine): void {
+    if (status === "Pulling fs layer" && this.#layers.size < layersMax)
+      this.#layers.set(id, { bytes: 0, totalBytes: undefined, isComplete: false });
+    const layer = this.#layers.get(id);
+    if (layer === undefined) return;
+    if (status === "Downloading") {
+      layer.bytes = progressDetail?.current ?? 0;
+      layer.totalBytes = progressDetail?.total;
+    }
+    layer.isComplete ||= status === "Pull complete" || status === "Already exists";
+    // A small layer is downloaded without a report of its size.
+    if (status === "Download complete" || layer.isComplete)
+      layer.bytes = layer.totalBytes ??= layer.bytes;
+  }
+}
 
 /**
  * Reads a pull's progress stream to the end, because the engine returns 200 before it knows the outcome. Returns the
@@ -6,12 +56,14 @@ import { createInterface } from "node:readline";
  */
 export async function findPullFailure(
   progress: NodeJS.ReadableStream,
+  tally?: PullTally,
 ): Promise<string | undefined> {
   let failure: string | undefined;
-  for await (const line of createInterface({ input: progress })) {
-    if (line.trim() === "") continue;
-    const { error }: { error?: string } = JSON.parse(line);
-    failure ??= error;
+  for await (const text of createInterface({ input: progress })) {
+    if (text.trim() === "") continue;
+    const line: PullLine = JSON.parse(text);
+    tally?.add(line);
+    failure ??= line.error;
   }
   return failure;
 }

@@ -7,6 +7,7 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import { LoopbackRegistry } from "./loopback-registry.ts";
+import type { PullTally } from "./pull-progress.ts";
 
 const manifestTimeoutMs = 120_000;
 
@@ -15,6 +16,7 @@ export async function pullPushedImage(
   engine: Engine,
   fetchBlob: FetchBlob,
   reference: string,
+  tally?: PullTally,
 ): Promise<void> {
   const { digest, repository = "" } = parseImageName(reference) ?? {};
   if (digest === undefined)
@@ -32,7 +34,7 @@ export async function pullPushedImage(
   try {
     const { address, authentication } = await registry.listen();
     const temporary = `${address}/${repository}@${digest}`;
-    const reason = await engine.pullImage(temporary, authentication);
+    const reason = await engine.pullImage(temporary, authentication, tally);
     if (reason !== undefined) {
       if (registry.failure !== undefined) throw explain(reference, registry.failure);
       const advice = registry.isReached

@@ -164,6 +164,16 @@ export type FetchBlob = (
 /** Returns the IDs of the images that the leader lets this node remove. Rejects if it does not answer. */
 export type JudgeImages = (images: readonly PulledImage[]) => Promise<readonly string[]>;
 
+/** How far the engine is with the layers that it lacks. swarmctl reads these fields. */
+export interface PullProgress {
+  readonly layers: number;
+  readonly completeLayers: number;
+  /** The compressed bytes that have been downloaded. */
+  readonly bytes: number;
+  /** 0 until the size of every layer is known. */
+  readonly totalBytes: number;
+}
+
 /** The resource usage of running tasks. */
 export interface TaskReadings {
   /** By task ID, or `TASK/NAME` for a sidecar. A task that has just exited is missing. */
@@ -206,6 +216,8 @@ export interface Executor {
   connectImages?(fetchBlob: FetchBlob): void;
   /** Called before the first task. From then on, pulled images are recorded in the file, and removed if the disk fills. */
   collectImages?(ledgerPath: string, judge: JudgeImages): Promise<void>;
+  /** Returns the progress of the pull that the task is waiting for, if any. */
+  findPull?(taskName: string): PullProgress | undefined;
   /** Called before the first task. From then on, a task's log is saved before it is removed. */
   keepLogs?(keeper: LogKeeper): void;
   /** Called once. The directory records the suspended projects. */
