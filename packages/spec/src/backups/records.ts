@@ -114,6 +114,9 @@ export interface BackupStatus {
   /** Whether a restore has replaced the data since the latest backup. */
   readonly isOutdated: boolean;
   readonly isRunning: boolean;
+  /** How much the running backup has read, and which volume or path it is reading. Updated only while a user waits. */
+  readonly readBytes: number;
+  readonly readSource: string;
   /** Set until the running backup, or its repetition by a new leader, has stopped. */
   readonly isCanceled: boolean;
   /** The latest backup. `savedAt` is 0 if there is none. */
@@ -158,6 +161,8 @@ export const newBackupStatus: BackupStatus = {
   needsForce: false,
   isOutdated: false,
   isRunning: false,
+  readBytes: 0,
+  readSource: "",
   isCanceled: false,
   backupId: "",
   savedAt: 0,

@@ -96,7 +96,8 @@ export function beginSave(
   const createdAt = toMs(service?.meta.createdAt);
   if (swarm.plannedAt < createdAt && createdAt <= wallNow && swarm.error === "")
     return beginSave(store, swarmKey, swarm, { ids, wallNow });
-  store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
+  const running = { isRunning: true, readBytes: 0, readSource: "" };
+  store.update((tx) => changeRecord(tx, statusRecords, key, running));
   const { epoch, expiryFailures, id: repositoryId, prunedAt } = findRepository(store);
   // restic stores whole seconds, and they order the backups.
   const timeMs = wallNow - (wallNow % 1000);

@@ -38,6 +38,7 @@ import { isEqual } from "../../../core/lib/equal.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { changeDirectories, describeOtherDirectory } from "../../../core/records/directories.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { BackupProgress } from "./backup-progress.ts";
 import { flushRedis } from "./flush-redis.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
 import { expireBackups } from "./remove-backups.ts";
@@ -55,6 +56,7 @@ export class BackupRun {
   #job: SaveJob;
   readonly #sizes: Record<string, number> = {};
   readonly #warnings = new Set<string>();
+  readonly #progress = new BackupProgress();
   #fileCount = 0;
 
   constructor(context: JobContext, job: SaveJob) {
@@ -63,6 +65,12 @@ export class BackupRun {
   }
 
   async run(): Promise<BackupOutcome> {
+    const over = new AbortController();
+    void this.#progress.publish(this.#context, this.#job, over.signal);
+    return await this.#save().finally(() => over.abort());
+  }
+
+  async #save(): Promise<BackupOutcome> {
     const { head, plan } = this.#job;
     // Listing first also fails early if the repository is unreachable, before any task is paused.
     const catalog = await this.#context.restic.list();
@@ -277,6 +285,7 @@ export class BackupRun {
     const { path, volume } = file;
     const order = orderTree(store.view(), this.#job, catalog, { ...file, nodeId: slot.nodeId });
     if (order === undefined) return false;
+    this.#progress.readSource = file.source;
     const giveUp = (why: string): void => {
       signal.throwIfAborted();
       const cause = why.slice(0, causeCharactersMax).toWellFormed();
@@ -299,6 +308,7 @@ export class BackupRun {
     await this.#saveWarning(file, saved.report ?? "");
     await restic.save(head, path, [Buffer.from(formatReceipt(order))]);
     this.#sizes[path] = saved.bytes;
+    this.#progress.readBytes += saved.bytes;
     return true;
   }
 
@@ -324,11 +334,13 @@ export class BackupRun {
   ): Promise<void> {
     const { key: service } = this.#job;
     const previous = file.isLog ? {} : this.#job.sizes;
-    const sizes = this.#sizes;
+    const [sizes, progress] = [this.#sizes, this.#progress];
+    progress.readSource = file.source;
     async function* check(): AsyncGenerator<Uint8Array> {
       let bytes = 0;
       for await (const chunk of data) {
         bytes += chunk.length;
+        progress.readBytes += chunk.length;
         yield chunk;
       }
       const saved = { path: file.path, bytes: hasFiles ? bytes : 0 };
