@@ -23,6 +23,7 @@ import {
 } from "../command-tree.ts";
 import { formatExamples, formatMainHelp, formatNames } from "./help.ts";
 import { isNegative, readFlags } from "./read-flags.ts";
+import { formatTerminalHelp, globalGroup } from "./terminal-help.ts";
 import { explainCommanderError } from "./usage-errors.ts";
 
 /** The parsed command line. */
@@ -53,12 +54,11 @@ const summaryWidthMin = 20;
 
 const flagsOfAll: Readonly<Record<string, AnyFlag>> = globalFlags;
 
-const globalGroup = "Global options:";
-
 /** Parses the arguments after the program name. Throws CliError for an invalid command line. */
 export async function readCommandLine(
   given: readonly string[],
   helpColumns: number,
+  isTerminal = false,
 ): Promise<CommandLine> {
   const words = expandHelp(given);
   let help = "";
@@ -74,7 +74,11 @@ export async function readCommandLine(
       getErrHelpWidth: () => helpColumns,
       outputError: () => undefined,
     })
-    .configureHelp({ subcommandTerm: describeWords, minWidthToWrap: summaryWidthMin })
+    .configureHelp({
+      subcommandTerm: describeWords,
+      minWidthToWrap: summaryWidthMin,
+      ...(isTerminal && { formatHelp: (at, helper) => formatTerminalHelp(nameOf(at), at, helper) }),
+    })
     .helpCommand("help [command]", "Show help for a command");
   setUp(program);
   addFlags(program, flagsOfAll, { group: globalGroup });
@@ -133,6 +137,10 @@ function describeWords(command: Command): string {
 
 function pathOf(command: Command): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
+}
+
+function nameOf(command: Command): string {
+  return pathOf(command).replace(/^\S+ /, "");
 }
 
 type Leaves = readonly (readonly [Command, AnyCommand])[];
@@ -279,7 +287,7 @@ function toRun(leaf: Command, command: AnyCommand): CommandLine {
   return {
     kind: "run",
     command,
-    name: pathOf(leaf).replace(/^\S+ /, ""),
+    name: nameOf(leaf),
     input: {
       names: leaf.args.slice(0, nameCount) as [string, ...string[]],
       more: leaf.args.slice(nameCount),
