@@ -120,10 +120,17 @@ async function openInputReader(): Promise<InputReader> {
 }
 
 function findTerminal(): Terminal | undefined {
-  const { isTTY, columns, rows } = process.stderr;
-  if (!isTTY || process.env["TERM"] === "dumb") return undefined;
-  // Some terminals report no size, or a size of 0.
-  return { columns: columns || 80, rows: rows || 24 };
+  const { stderr } = process;
+  if (!stderr.isTTY || process.env["TERM"] === "dumb") return undefined;
+  // The user can resize the window. Some terminals report no size, or a size of 0.
+  return {
+    get columns(): number {
+      return stderr.columns || 80;
+    },
+    get rows(): number {
+      return stderr.rows || 24;
+    },
+  };
 }
 
 function findScreen(): ShowTop | undefined {
@@ -170,7 +177,7 @@ async function connect({ place, ...options }: ConnectOptions): Promise<ControlCl
     open: async (url, known, limits) =>
       await connectToOne(readHost(context ?? "", url), known, limits),
     remember: (known) => context !== undefined && contexts.remember(context, known),
-    tell: options.mayAsk ? world.writeError : undefined,
+    tell: options.mayAsk ? options.tell : undefined,
   });
 }
 

@@ -24,7 +24,11 @@ import type {
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { fakeHost } from "../../../packages/swarmctl/src/testing/fake-host.ts";
-import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
+import {
+  type Run,
+  type RunOptions,
+  runSwarmctl,
+} from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { factsOf } from "../../../packages/swarmd/src/core/control/admission.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import {
@@ -75,6 +79,8 @@ export interface Command {
   readonly logins?: Readonly<Record<string, string>>;
   /** Runs the command instead of this release's swarmctl, or with other options. */
   readonly program?: typeof runSwarmctl;
+  /** Replaces parts of the command's surroundings, such as its terminal. */
+  readonly world?: RunOptions["world"];
 }
 
 export interface Result extends Pick<Run, "stdout" | "stderr"> {
@@ -305,6 +311,7 @@ export class DeployWorld {
           environment: { PWD: dir, HOME: `/users/${checkout.hostname}` },
           findHost: async () => ({ ...fakeHost(), identify: () => checkout }),
         }),
+        ...command.world,
         now: () => this.swarm.now,
         pause: (delayMs, signal) => this.#pause(process, delayMs, signal),
         connect: async () => {

@@ -14,6 +14,7 @@ import {
   type Verification,
 } from "@swarmkit/spec/backups";
 import { toPrintable } from "./printable.ts";
+import { formatTransfer } from "./progress.ts";
 import { formatBytes } from "./quantity.ts";
 import type { Table } from "./table.ts";
 import { formatRelative } from "./time.ts";
@@ -166,9 +167,11 @@ export function describeCheck(
   return lines.filter(Boolean).map((line) => toPrintable(line));
 }
 
+/** `totalBytes` is the size of the backup, or 0 if it is not known. */
 export function describeRestore(
   name: string,
   restore: RestoreRecord,
+  totalBytes = 0,
 ): { readonly text: string; readonly detail: string } {
   const { phase, loadedBytes, error, reverts } = restore;
   if (isRestoreWatched(restore))
@@ -178,7 +181,10 @@ export function describeRestore(
   if (reverts.length > 0)
     return { text: `${name}: copying ${reverts.map((it) => it.name).join(", ")}`, detail: "" };
   const retry = error && ` again, because ${error}`;
-  return { text: `${name}: loading the backup${retry}`, detail: formatBytes(loadedBytes) };
+  return {
+    text: `${name}: loading the backup${retry}`,
+    detail: formatTransfer(loadedBytes, totalBytes),
+  };
 }
 
 /** Prefixes each line. */

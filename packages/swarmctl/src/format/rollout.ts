@@ -15,6 +15,7 @@ import {
 import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
+import { withDetails } from "./progress.ts";
 import { describeTaskProblem } from "./task-event.ts";
 
 export interface Counts {
@@ -66,15 +67,16 @@ export function describeWaiting(
   return `${name}: the update continues once its canaries have run for ${period}; to decide now, run ${commands}`;
 }
 
-/** Formats the counts, followed by as many in-progress tasks as fit on the terminal. */
+/** Formats the counts, followed by at most `rows` in-progress tasks. */
 export function formatLive(
   service: Service,
   counts: Counts,
   room: {
-    readonly columns: number;
     readonly rows: number;
     readonly nodeNames: NamesById;
     readonly places: TasksByPlace;
+    readonly elapsedMs: number;
+    readonly describePull: (task: Task) => string;
   },
 ): readonly string[] {
   const isByNode = isGlobal(service.spec);
@@ -86,13 +88,13 @@ export function formatLive(
   const lines = shown.map((task) => {
     const node = room.nodeNames.get(task.nodeId) ?? task.nodeId;
     const err = describeTaskProblem(task, room.places.get(placeOf(task)) ?? []);
-    return `  ${placeName(task, isByNode)} ${task.status.state} ${node} ${err}`;
+    return `  ${placeName(task, isByNode)} ${task.status.state} ${node} ${err || room.describePull(task)}`;
   });
   const hidden = sorted.length - shown.length;
-  const more = hidden === 0 ? [] : [`  and ${hidden} more`];
-  return [formatCounts(service, counts), ...lines, ...more].map((line) =>
-    toPrintable(line)
-      .trimEnd()
-      .slice(0, Math.max(1, room.columns - 1)),
-  );
+  const more = hidden === 0 || shown.length === 0 ? [] : [`  and ${hidden} more`];
+  // The counts alone would not say why the command is still waiting.
+  const isVerifying = !isHeld && counts.ready === counts.wanted && counts.outdated === 0;
+  const detail = isVerifying ? "verifying" : "";
+  const heading = withDetails(formatCounts(service, counts), room.elapsedMs, detail);
+  return [heading, ...lines, ...more].map((line) => line.trimEnd());
 }

@@ -1,4 +1,5 @@
 import { toPrintable } from "./printable.ts";
+import { shortenDigests } from "./style.ts";
 
 /** Column headers and rows of cells. */
 export interface Table {
@@ -34,13 +35,17 @@ const shorteners: Readonly<Record<string, (cell: string) => string>> = {
 };
 
 /**
- * Formats a header, a row of dashes and the rows, with aligned columns and no trailing spaces. A table wider than
- * `widthMax` is narrowed as far as possible: IDs are truncated, optional columns are dropped, and errors move below
- * their rows.
+ * Formats a header, a row of dashes and the rows, with aligned columns and no trailing spaces. With `widthMax`, digests
+ * are short, and a wider table is narrowed as far as possible: IDs are truncated, optional columns are dropped, and
+ * errors move below their rows.
  */
 export function formatTable(given: Table, widthMax: number = Infinity): string {
   const isPiped = given.extra !== undefined && widthMax === Infinity;
-  const table = isPiped ? { ...given, ...leaveOut(given, given.extra) } : given;
+  const whole = isPiped ? { ...given, ...leaveOut(given, given.extra) } : given;
+  const table =
+    widthMax === Infinity
+      ? whole
+      : { ...whole, rows: whole.rows.map((row) => row.map(shortenDigests)) };
   let lines = toLines(table);
   let narrower = table;
   const leaveOutSpares = (table.spares ?? []).map((name) => (from: Table) => leaveOut(from, name));

@@ -23,6 +23,8 @@ export interface TaskEvent {
   readonly isProblem: boolean;
   /** The task may wait indefinitely. */
   readonly isWaiting?: boolean;
+  /** The task waits for other services, as it does in many healthy deployments. */
+  readonly isRoutine?: boolean;
 }
 
 export interface TaskEventFacts {
@@ -77,6 +79,7 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
       return {
         ...event(describeWait(task, err, node), true),
         isWaiting: state === "PENDING" || state === "NEW",
+        isRoutine: awaitedServicesOf(task).length > 0,
       };
   }
 }

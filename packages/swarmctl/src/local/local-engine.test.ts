@@ -19,6 +19,7 @@ case "$1 $2" in
   tar -cf- config.json manifest.json ;;
 *)
   echo "$*" >arguments
+  echo step; echo warning >&2
   case "$builder $*" in
   legacy*--load*) echo "unknown flag: --load" >&2; exit 125 ;;
   legacy* | raced* | remote*--load*) ;;
@@ -49,12 +50,12 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-async function build(builder: string, usesLocalImages = false) {
+async function build(builder: string, usesLocalImages = false, output: string[] = []) {
   writeFileSync(join(directory, "builder"), builder);
   const words = ["--tag=web:latest", "--", "."];
   const saved = await localEngine.build(
     { words, input: "", variables: {}, usesLocalImages },
-    { isQuiet: true, signal: new AbortController().signal },
+    { onOutput: (text) => output.push(text), signal: new AbortController().signal },
   );
   await saved.discard();
   return saved.platform.architecture;
@@ -71,6 +72,12 @@ test.each([
 
 test("a build fails if its result does not reach the engine, although the tag exists", async () => {
   await expect(build("cache-only")).rejects.toThrow("did not load the image");
+});
+
+test("the caller gets both of Docker's streams", async () => {
+  const output: string[] = [];
+  await build("legacy", false, output);
+  expect(output.toSorted()).toEqual(["step\n", "warning\n"]);
 });
 
 test("a build that uses another service's image runs on the engine's builder", async () => {

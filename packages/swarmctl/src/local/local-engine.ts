@@ -21,13 +21,16 @@ export interface BuildCommand {
   readonly usesLocalImages: boolean;
 }
 
+export interface BuildOptions {
+  /** Receives Docker's output, which otherwise goes to stderr. */
+  readonly onOutput?: ((text: string) => void) | undefined;
+  readonly signal: AbortSignal;
+}
+
 /** All methods throw CliError. */
 export interface LocalEngine {
-  /** Returns the result of this very build, which the caller must discard. Unless `isQuiet` is set, Docker's output goes to stderr. */
-  build(
-    command: BuildCommand,
-    options: { readonly isQuiet: boolean; readonly signal: AbortSignal },
-  ): Promise<SavedImage>;
+  /** Returns the result of this very build, which the caller must discard. */
+  build(command: BuildCommand, options: BuildOptions): Promise<SavedImage>;
   /** Copies an image to temporary files. The caller must discard it. */
   save(name: string, signal: AbortSignal): Promise<SavedPlatforms>;
 }
@@ -41,10 +44,7 @@ const shortCommandMsMax = 60_000;
  * The image's own tag may still name an earlier build, or already a concurrent one, so the result gets a unique tag too.
  * `--iidfile` is no substitute: with some versions of Buildx and image stores, it writes a digest that the engine does not know.
  */
-async function build(
-  command: BuildCommand,
-  options: Parameters<LocalEngine["build"]>[1],
-): Promise<SavedImage> {
+async function build(command: BuildCommand, options: BuildOptions): Promise<SavedImage> {
   const tag = `swarmctl-build:${randomUUID()}`;
   try {
     await runBuild(
@@ -85,15 +85,17 @@ function askDocker(...words: readonly string[]): Promise<string> {
 
 async function runBuild(
   { input, variables, words }: BuildCommand,
-  { isQuiet, signal }: Parameters<LocalEngine["build"]>[1],
+  { onOutput, signal }: BuildOptions,
 ): Promise<void> {
-  const output = isQuiet ? "pipe" : process.stderr;
+  const output = onOutput ? "pipe" : process.stderr;
   const child = spawn("docker", ["build", ...words], {
     env: { ...process.env, ...variables },
     stdio: ["pipe", output, output],
     signal,
   });
   child.stdin?.on("error", () => undefined).end(input);
+  for (const stream of [child.stdout, child.stderr])
+    if (onOutput) stream?.setEncoding("utf8").on("data", onOutput);
   const failure = await findFailure(child, signal);
   if (failure === undefined) return;
   throw new CliError("failed", {

@@ -2,8 +2,8 @@
 
 import { breakLines } from "../format/details.ts";
 import { toPrintable } from "../format/printable.ts";
+import { withDetails } from "../format/progress.ts";
 import type { CommandContext } from "./command/context.ts";
-import { LiveArea } from "./live-area.ts";
 
 export interface ProgressLine {
   readonly text: string;
@@ -15,30 +15,26 @@ export interface ProgressLine {
 export class ProgressOutput {
   readonly #context: CommandContext;
   readonly #isQuiet: boolean;
-  readonly #live: LiveArea;
+  readonly #startedMs: number;
   #shown: ReadonlySet<string> = new Set();
 
   constructor(context: CommandContext, isQuiet: boolean) {
     this.#context = context;
     this.#isQuiet = isQuiet;
-    this.#live = new LiveArea(context.outputs.stderr);
+    this.#startedMs = context.now();
   }
 
   show(lines: readonly ProgressLine[]): void {
-    const { tell, terminal } = this.#context;
+    const { now, tell, terminal } = this.#context;
     if (this.#isQuiet) return;
     if (terminal === undefined) {
       for (const { text } of lines) if (!this.#shown.has(text)) tell(`${toPrintable(text)}\n`);
       this.#shown = new Set(lines.map(({ text }) => text));
       return;
     }
-    const texts = lines.map(({ text, detail }) =>
-      toPrintable(detail ? `${text} (${detail})` : text),
+    const texts = lines.map(({ text, detail }, index) =>
+      toPrintable(withDetails(text, index === 0 ? now() - this.#startedMs : 0, detail)),
     );
-    const fitted = texts.flatMap((text) => breakLines(text, terminal.columns - 1));
-    this.#live.draw(
-      [],
-      fitted.slice(0, terminal.rows - 2).map((text) => text.slice(0, terminal.columns - 1)),
-    );
+    terminal.showLive(texts.flatMap((text) => breakLines(text, terminal.columns - 1)));
   }
 }

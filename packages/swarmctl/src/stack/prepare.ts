@@ -31,7 +31,7 @@ import { compareSecrets } from "./check/validate-changes.ts";
 import { loadStackHistory } from "./history/stack-history.ts";
 import { type PlacedStack, placeStack } from "./home/place-stack.ts";
 import { BuiltImages } from "./load/build-images.ts";
-import { describeFiles, describePorts, warnOfInactiveServices } from "./load/describe-inputs.ts";
+import { describeFiles, describeInputs, warnOfInactiveServices } from "./load/describe-inputs.ts";
 import { type FileFlags, fileFlags } from "./load/file-flags.ts";
 import { findImages, type ImageFlags, type ImageLookup } from "./load/find-images.ts";
 import { findKeptImages } from "./load/kept-images.ts";
@@ -227,7 +227,7 @@ async function planLoadedStack(
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
     context.tell(
-      describePorts(prepared.plan) +
+      describeInputs(context, prepared.plan, built, flags.dryRun === true) +
         describeRestarts(prepared.plan) +
         describeWholeCanaries(prepared.plan) +
         describeUnchecked(prepared.plan, present.cluster) +

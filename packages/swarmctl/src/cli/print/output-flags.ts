@@ -11,6 +11,7 @@ import {
 import { formatJsonLine } from "../../format/json.ts";
 import type { Rows } from "../../format/rows/row.ts";
 import { tableToRows } from "../../format/rows/row.ts";
+import { tableStyle } from "../../format/style.ts";
 import { formatTable, type Table } from "../../format/table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type {
@@ -96,7 +97,7 @@ export async function writeList(
   if (flags.quiet === true)
     write(objects.map((one) => `${"id" in one ? one.id : one.name}\n`).join(""));
   else if (format === "json") write(objects.map(formatJsonLine).join(""));
-  else if (format === "table") write(formatTable(makeTable(), widthMax));
+  else if (format === "table") write(formatTable(makeTable(), widthMax), tableStyle);
   else
     write(
       await formatByTemplate(format, (await makeRows?.()) ?? tableToRows(makeTable()), {

@@ -9,6 +9,8 @@ export interface ConnectOptions {
   readonly signal: AbortSignal;
   /** Whether the user may be prompted, for example for a passphrase. */
   readonly mayAsk: boolean;
+  /** Prints a note on stderr, such as that another manager stands in. */
+  readonly tell?: ((text: string) => void) | undefined;
   /** Called when the transport is lost and a new client is needed. */
   readonly onLost: () => void;
   /** Called whenever the manager sends something. */

@@ -10,7 +10,7 @@ import { smallSwarm } from "../../testing/small-swarm.ts";
 /** Sets the window title, clears the screen with an 8-bit CSI, and returns to the start of the line. */
 const sequence = "\u001b]0;EVIL\u0007\u009b2J\r";
 /** The program's own redrawing of progress lines. */
-const redraw = new RegExp(`${"\u001b"}\\[\\d+A${"\u001b"}\\[J`, "g");
+const redraw = new RegExp(`${"\u001b"}\\[\\d+F${"\u001b"}\\[J`, "g");
 
 /** Texts that are empty in the small swarm. */
 const blanks: Readonly<Record<string, object>> = {

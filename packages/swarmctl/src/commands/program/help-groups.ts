@@ -5,8 +5,8 @@ export type Groups = Readonly<Record<string, string>>;
 
 const deploy: Groups = {
   "Common options": "file env-file profile build prune dry-run yes detach quiet",
-  "Compose files": "compose-file project-directory strict lenient",
-  Images: "resolve-image no-resolve-image with-registry-auth",
+  "Compose files": "compose-file project-name project-directory stored strict lenient",
+  Images: "pull resolve-image no-resolve-image with-registry-auth",
   Data: "upload-binds home adopt",
 };
 
@@ -51,6 +51,7 @@ export const optionGroups: Readonly<Record<string, Groups>> = {
     "Certificates and keys":
       "cert-expiry cert-expiry-grace ca-cert ca-key external-ca rotate-ca rotate-unlock-key",
   },
+  deploy,
   "gateway enable": {
     "Common options": "email http-port https-port constraint detach quiet",
     Certificates: "acme-directory acme-roots",

@@ -2,17 +2,20 @@
 
 import { findPlace } from "../../client/contexts/find-place.ts";
 import { reportError } from "../../client/report-error.ts";
-import { toPrintable, toPrintableLines } from "../../format/printable.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { helpStyle } from "../../format/style.ts";
 import { connectLater } from "../../operations/command/connect-later.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { World } from "../../operations/command/world.ts";
 import { adaptComposeLine } from "../project/compose-habits.ts";
 import { expandShortNames } from "../project/short-names.ts";
 import { type CommandLine, knownGlobalFlags, readCommandLine } from "./command-line.ts";
+import { Screen } from "./screen.ts";
 
 /** Runs the arguments after the program name and returns the exit code. Never throws. */
 export async function runProgram(words: readonly string[], given: World): Promise<number> {
-  const world = withPrintableText(given);
+  const screen = new Screen(given);
+  const world = screen.toWorld();
   if (words[0] === "__complete") {
     const { complete } = await import("./completion/complete.ts");
     world.writeOutput(await complete(words.slice(1), world));
@@ -21,13 +24,13 @@ export async function runProgram(words: readonly string[], given: World): Promis
   let command = "";
   try {
     const adapted = await adaptComposeLine(words, knownGlobalFlags(), world);
-    const line = await readCommandLine(adapted, world.columns);
+    const line = await readCommandLine(adapted, world.columns, world.outputs.stdout.isTerminal);
     if (line.kind === "help") {
-      world.writeOutput(line.text);
+      screen.write(line.text, helpStyle);
       return 0;
     }
     command = line.name;
-    await runCommand(line, world);
+    await runCommand(line, world, screen);
     return 0;
   } catch (error) {
     const { text, exitCode } = reportError(error, {
@@ -42,27 +45,15 @@ export async function runProgram(words: readonly string[], given: World): Promis
     });
     world.writeError(text);
     return exitCode;
+  } finally {
+    screen.tellLastLine();
   }
-}
-
-/**
- * Escapes control characters, because names, labels and errors come from nodes and other users. Piped data is left
- * unchanged, and only `outputs` passes raw bytes to a terminal.
- */
-function withPrintableText(world: World): World {
-  const { confirm, outputs } = world;
-  return {
-    ...world,
-    writeOutput: (text) =>
-      world.writeOutput(outputs.stdout.isTerminal ? toPrintableLines(text) : text),
-    writeError: (text) => world.writeError(toPrintableLines(text)),
-    confirm: confirm && ((question, byDefault) => confirm(toPrintableLines(question), byDefault)),
-  };
 }
 
 async function runCommand(
   line: CommandLine & { readonly kind: "run" },
   world: World,
+  screen: Screen,
 ): Promise<void> {
   const { command, input, globals, notes } = line;
   // --quiet also suppresses notes about the flags.
@@ -70,22 +61,28 @@ async function runCommand(
     for (const note of notes) world.writeError(`Note: ${toPrintable(note)}\n`);
   }
   const client = connectLater(world, globals);
+  let failure: unknown;
   try {
     const context: CommandContext = {
       ...world,
       client,
       connectAgain: () => connectLater({ ...world, signal: new AbortController().signal }, globals),
-      write: (text) => world.writeOutput(text),
+      write: screen.write,
+      terminal: screen.terminal,
       widthMax: world.outputs.stdout.isTerminal ? world.columns : Infinity,
       findPlace: () => findPlace(globals, world),
-      tell: (text) => world.writeError(text),
+      tell: screen.tell,
       nowMs: world.now(),
       timeoutMs: globals.timeout,
       resolvesNames: globals.noResolve !== true,
       acceptedRisks: globals.acceptRisk,
     };
     await command.run(context, await expandShortNames(context, line));
+  } catch (error) {
+    failure = error;
+    throw error;
   } finally {
+    await screen.finish(failure);
     client.close();
   }
 }

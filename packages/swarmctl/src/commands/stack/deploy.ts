@@ -3,6 +3,7 @@ import { CliError, usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { planStyle } from "../../format/style.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -21,10 +22,11 @@ import { applyPlan } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { specsOf } from "../../stack/history/judge-revisions.ts";
 import { findReverts } from "../../stack/plan/find-reverts.ts";
-import { formatLines, formatPlan } from "../../stack/plan/format-plan.ts";
+import { formatLines, formatPlan, isUpToDate } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 import { describeScope } from "../../stack/project/select-services.ts";
+import { isOnOneTerminal, reportRelease } from "../../stack/report/release-report.ts";
 import { findDeclaredVolumes, findNewImageVolumes, listReplacements } from "./anonymous-volumes.ts";
 import { showStackTasks } from "./show-tasks.ts";
 import { Takeover } from "./take-over.ts";
@@ -73,6 +75,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
         "the project must run again if the stack fails",
         "omit --detach",
       );
+    const begin = reportRelease(context, "deployment", flags);
     await withPreparedStack(context, { flags, name }, async (prepared, images) => {
       const { adoption, plan } = prepared;
       const { anonymous, losses, risks } = await showPlan(context, flags, prepared);
@@ -98,6 +101,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
           { ...options, takeOver },
           { message, specs },
         );
+      begin({ stack: plan.stack, isUnchanged: isUpToDate(plan) });
       try {
         await (adoption
           ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
@@ -127,10 +131,12 @@ export async function showPlan(
 ): Promise<Review> {
   const { adoption, plan } = prepared;
   const isPlan = isDryRun(flags);
-  if (flags.quiet !== true || isPlan)
+  const isLeftToLastLine = isOnOneTerminal(context) && isUpToDate(plan);
+  if ((flags.quiet !== true && !isLeftToLastLine) || isPlan)
     context.write(
       formatPlan(plan) +
         formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles?.lines) : []),
+      planStyle,
     );
   if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
   const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);

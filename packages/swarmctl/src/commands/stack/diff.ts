@@ -1,3 +1,4 @@
+import { planStyle } from "../../format/style.ts";
 import { checkStackVisible } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { formatPlan } from "../../stack/plan/format-plan.ts";
@@ -13,7 +14,7 @@ export const stackDiff: AnyCommand = defineCommand<PlanFlags>({
     await withPreparedStack(
       context,
       { flags: { ...flags, dryRun: true }, name },
-      async ({ plan }) => context.write(formatPlan(plan)),
+      async ({ plan }) => context.write(formatPlan(plan), planStyle),
     );
   },
 });

@@ -1,5 +1,6 @@
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { planStyle } from "../../format/style.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { type MessageFlag, messageFlag } from "../../operations/history/messages.ts";
 import { forceFlag } from "../../operations/history/obstacles.ts";
@@ -11,6 +12,7 @@ import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts
 import { formatLines } from "../../stack/plan/format-plan.ts";
 import { nameOf } from "../../stack/present.ts";
 import { chooseStack } from "../../stack/project/find-project.ts";
+import { reportRelease } from "../../stack/report/release-report.ts";
 
 interface Flags extends MessageFlag, WaitFlags, YesFlag {
   readonly to: number;
@@ -39,6 +41,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
   async run(context, { more: [name], flags }) {
     const stack = await chooseStack(context, name);
     if (name === undefined && flags.quiet !== true) tellSwarm(context, `Stack ${stack}`);
+    const begin = reportRelease(context, "rollback", flags);
     const rollback = await prepareRollback(context, stack, flags);
     const { revision, steps } = rollback;
     const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
@@ -47,10 +50,12 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     if (!options.isQuiet || flags.dryRun === true)
       context.write(
         `${heading} revision ${revision.number}\n${formatLines(steps.map(describeStep))}`,
+        planStyle,
       );
     if (flags.dryRun === true) return showRisks(context, rollback.risks);
     const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
     if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
+    begin({ stack, isUnchanged: steps.length === 0 });
     await applyRollback(context, rollback, options, flags.message);
   },
 });

@@ -46,7 +46,7 @@ export const taskStats: AnyCommand = defineCommand<Flags>({
       const stats = await readStats(context, names);
       if (isDrawn) {
         const lines = formatTable(toStatsTable(stats), widthMax).trimEnd().split("\n");
-        area.draw([], lines);
+        area.draw(lines);
       } else {
         await writeList(context, flags, {
           objects: stats,

@@ -17,6 +17,7 @@ import { adviseRetry } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { checkActivities } from "../../format/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { formatTransfer } from "../../format/progress.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../command/context.ts";
 import { type PollResult, poll } from "../poll.ts";
@@ -41,7 +42,7 @@ export async function awaitBackup(
     const record = await readBackupStatus(context, key);
     if (record.served >= ticket) return { result: record };
     const wait = record.isRunning ? [] : await describeRunningJob(context, `backup of ${key}`);
-    return { lines: [{ text: `Backing up ${name}` }, ...wait] };
+    return { lines: [describeBackup(name, record), ...wait] };
   });
   if (status.error !== "") {
     const remedy = adviseRetry(
@@ -55,12 +56,22 @@ export async function awaitBackup(
   return status;
 }
 
+/** The size of the previous backup is the estimate for this one. */
+function describeBackup(name: string, status: BackupStatus): ProgressLine {
+  const { bytes, isRunning, readBytes, readSource } = status;
+  const details = [readSource, readBytes > 0 && formatTransfer(readBytes, bytes, "about ")];
+  return {
+    text: `Backing up ${name}`,
+    detail: isRunning ? details.filter(Boolean).join(": ") : "",
+  };
+}
+
 /** Waits for the first attempt to back up restored data. The restore has succeeded either way. */
 export async function awaitBackupOfRestored(context: CommandContext, key: string): Promise<void> {
   const { isOutdated } = await awaitJob(context, "the backup", async () => {
     const record = await readBackupStatus(context, key);
     const isDue = record.isOutdated && record.failures === 0 && record.nextAt === record.plannedAt;
-    return isDue ? { lines: [{ text: `Backing up ${key}` }] } : { result: record };
+    return isDue ? { lines: [describeBackup(key, record)] } : { result: record };
   });
   if (isOutdated)
     context.tell(

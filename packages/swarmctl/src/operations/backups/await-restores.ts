@@ -3,6 +3,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { isTerminal } from "@swarmkit/spec";
 import {
+  type BackupStatus,
   currentKey,
   isRestoreActive,
   isRestoreWatched,
@@ -24,7 +25,12 @@ import { findService } from "../find-object.ts";
 import { showLastLines } from "../last-log-lines.ts";
 import { awaitServices } from "../service/await-service.ts";
 import { loadWayBack } from "../service/load-way-back.ts";
-import { awaitBackupOfRestored, awaitJob, describeRunningJob } from "./await-jobs.ts";
+import {
+  awaitBackupOfRestored,
+  awaitJob,
+  describeRunningJob,
+  readBackupStatus,
+} from "./await-jobs.ts";
 
 /** `restores` has the IDs by service name. One failure does not hide the results of the others. */
 export async function awaitRestored(
@@ -87,6 +93,7 @@ export function awaitRestore(
   name: string,
   id: string,
 ): Promise<RestoreRecord> {
+  let latest: BackupStatus | undefined;
   return awaitJob(context, "the restore", async () => {
     const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
     if (record?.id !== id) {
@@ -96,7 +103,10 @@ export function awaitRestore(
     if (!isRestoreActive(record) && !isRestoreWatched(record)) return { result: record };
     const wait =
       record.phase === "waiting" ? await describeRunningJob(context, `restore of ${name}`) : [];
-    return { lines: [describeRestore(name, record), ...wait] };
+    // Only the repository knows the size of an older backup.
+    if (context.terminal) latest ??= await readBackupStatus(context, name).catch(skipFailure);
+    const totalBytes = latest?.savedAt === record.savedAt ? latest.bytes : 0;
+    return { lines: [describeRestore(name, record, totalBytes), ...wait] };
   });
 }
 

@@ -16,7 +16,8 @@ export function connectLater(
   };
   const begin = async (): Promise<ControlClient> => {
     const place = findPlace(globals, world);
-    return await world.connect({ place, timeoutMs, signal: world.signal, mayAsk, onLost: forget });
+    const { signal, writeError: tell } = world;
+    return await world.connect({ place, timeoutMs, signal, mayAsk, tell, onLost: forget });
   };
   const connect = (): Promise<ControlClient> => {
     client ??= begin().catch((error: unknown) => {

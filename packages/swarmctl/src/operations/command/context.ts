@@ -1,29 +1,39 @@
 import type { ControlClient } from "../../client/control-client.ts";
 import type { ManagerPlace } from "../../client/ssh/manager-place.ts";
-import type { World } from "./world.ts";
+import type { Style } from "../../format/style.ts";
+import type { Terminal, World } from "./world.ts";
+
+/** Returns a line for stderr, or "". `error` is what the command has thrown, if anything. */
+export type LastLine = (error: unknown) => Promise<string>;
+
+/** The terminal behind stderr. Its size is the current one. */
+export interface LiveTerminal extends Terminal {
+  /** Replaces the lines at the bottom, which are cut to fit. Whatever `write` and `tell` print appears above them. */
+  showLive(lines: readonly string[], style?: Style): void;
+  /** Sets the line that ends the output, even after an error message. */
+  endWith(lastLine: LastLine): void;
+}
 
 /** Everything that a command can use to interact with its environment. */
 export interface CommandContext
-  extends Omit<World, "columns" | "connect" | "writeError" | "writeOutput"> {
+  extends Omit<World, "columns" | "connect" | "terminal" | "writeError" | "writeOutput"> {
   /** The manager client. It connects on the first call. */
   readonly client: ControlClient;
   /** Returns a client that works after an interrupt, for undoing a request. The caller must close it. */
   readonly connectAgain: () => ControlClient;
   /**
    * Writes text, including newlines, to stdout. On a terminal, other control characters become `?`, as they always do
-   * in `tell`.
+   * in `tell`. Only a terminal gets the style.
    */
-  readonly write: (text: string) => void;
+  readonly write: (text: string, style?: Style) => void;
+  /** Undefined if stderr is not a terminal, or cannot move the cursor. */
+  readonly terminal: LiveTerminal | undefined;
   /** The terminal width of stdout, or Infinity if it is not a terminal. */
   readonly widthMax: number;
   /** Returns the selected manager's address. Throws CliError if the selection is ambiguous or invalid. */
   readonly findPlace: () => ManagerPlace;
-  /**
-   * Returns the user's registry credentials, encoded for a service spec, or undefined if there are none. Throws
-   * CliError.
-   */
   /** Writes progress or diagnostics, including newlines, to stderr. */
-  readonly tell: (text: string) => void;
+  readonly tell: (text: string, style?: Style) => void;
   /** The command's start time, in Unix milliseconds. */
   readonly nowMs: number;
   /** The value of --timeout, or undefined if it is not set. */

@@ -15,6 +15,7 @@ import {
 import { CliError, usageError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { describeTrouble, isTransient } from "../../client/trouble.ts";
+import { formatTransfer } from "../../format/progress.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { SavedImage } from "../../local/saved-image.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -98,7 +99,9 @@ export async function pushImage(
   } catch (error) {
     throw explain(error, image.name);
   }
-  if (!isQuiet) context.tell(push.summarize());
+  // On a terminal, a deployment mentions only what it changes.
+  const isRoutine = context.terminal !== undefined && target.isBuild === true && !push.hasSent;
+  if (!isQuiet && !isRoutine) context.tell(push.summarize());
 }
 
 class Push {
@@ -117,6 +120,10 @@ class Push {
     this.#image = image;
     this.#target = target;
     this.#progress = new ProgressOutput(context, isQuiet);
+  }
+
+  get hasSent(): boolean {
+    return this.#sentDigests.size > 0;
   }
 
   async run(): Promise<void> {
@@ -146,7 +153,7 @@ class Push {
 
   summarize(): string {
     const { name, saved } = this.#image;
-    if (this.#sentDigests.size === 0) return `${name}: the swarm already has this image\n`;
+    if (!this.hasSent) return `${name}: the swarm already has this image\n`;
     const layers = new Set(saved.manifest.layers.map(({ digest }) => digest));
     const sentCount = [...layers].filter((digest) => this.#sentDigests.has(digest)).length;
     return `${name}: sent ${sentCount} of ${layers.size} layers (${formatBytes(this.#wireBytes)})\n`;
@@ -166,7 +173,7 @@ class Push {
       this.#sentDigests.add(blob.digest);
       await client.pushBlob({ blob, offset: receivedBytes }, this.#compress(blob, receivedBytes));
     }
-    if (this.#sentDigests.size > 0) this.#progress.show([{ text: `${name}: storing the image` }]);
+    if (this.hasSent) this.#progress.show([{ text: `${name}: storing the image` }]);
     const request = { ...this.#target, name, manifest: saved.manifestBlob };
     if ((await client.commitImage(request))?.needsProofs !== true) return;
     const proofs: Record<string, string> = {};
@@ -200,9 +207,7 @@ class Push {
     for await (const chunk of saved.read(blob.digest, offset)) {
       if (number > 0 && now() - this.#drawnAt >= redrawIntervalMs) {
         this.#drawnAt = now();
-        this.#progress.show([
-          { text, detail: `${formatBytes(position)} of ${formatBytes(blob.size)}` },
-        ]);
+        this.#progress.show([{ text, detail: formatTransfer(position, blob.size) }]);
       }
       yield chunk;
       position += chunk.length;

@@ -18,6 +18,7 @@ export interface RolloutOptions {
   /** The user requested a rollback. */
   readonly isRollback: boolean;
   readonly isScaling?: boolean | undefined;
+  readonly isUnchanged?: boolean | undefined;
   readonly nodeNames: NamesById;
   readonly nowMs: number;
 }

@@ -13,6 +13,9 @@ import type { ServiceView } from "./service-view.ts";
 export class WatchedService {
   readonly id: string;
   readonly name: string;
+  /** The command has not written the service. */
+  readonly isUnchanged: boolean;
+  readonly addedMs: number;
   /** Undefined if the service was removed. */
   view: ServiceView | undefined;
   /** An event has arrived since the last `look`. */
@@ -32,6 +35,8 @@ export class WatchedService {
   constructor(service: Service, options: RolloutOptions, crashLimit: CrashLimit | undefined) {
     this.id = service.id;
     this.name = service.spec.annotations.name;
+    this.isUnchanged = options.isUnchanged === true;
+    this.addedMs = options.nowMs;
     this.#rollout = new Rollout(options);
     this.#crashes = crashLimit && new CrashWatch(crashLimit);
   }

@@ -1,19 +1,25 @@
-import type { Service } from "@swarmkit/proto/types";
 import { isCronJob } from "@swarmkit/spec/releases";
 import type { NamesById } from "../../format/names.ts";
 import { describeNextRun } from "../../format/next-run.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { formatCounts, formatLive } from "../../format/rollout.ts";
+import { highlight, marks, messageStyle, withShortDigests } from "../../format/style.ts";
 import type { CommandContext } from "../command/context.ts";
-import { LiveArea } from "../live-area.ts";
 import type { Progress } from "../rollout/rollout.ts";
+import type { WatchedService } from "../rollout/watched-service.ts";
+import { PullWatch } from "./pull-watch.ts";
 
-/** Maximum number of in-progress task lines shown on a terminal. */
-const liveRowsMax = 20;
+/** Maximum number of live lines on a terminal. */
+const liveRowsMax = 22;
 /** Minimum interval between redraws, in milliseconds. */
 const frameMs = 100;
+/** Maximum interval, because the time and the pulls advance without any event. */
+const tickMs = 500;
 const waitingHint =
   "Waiting until the tasks are running. Use --timeout 60s to limit the wait, or press Ctrl-C to stop waiting; the service is not affected";
+
+const eventStyle = withShortDigests(messageStyle);
+const liveStyle = highlight({ dim: /^ {2}.+/ });
 
 /**
  * Prints the progress of a rollout, one line per task event. On a terminal, progress lines are redrawn in place and
@@ -22,13 +28,13 @@ const waitingHint =
 export class RolloutOutput {
   readonly #context: CommandContext;
   readonly #options: { readonly nodeNames: NamesById; readonly isQuiet: boolean };
-  readonly #live: LiveArea | undefined;
+  readonly #pulls: PullWatch;
   #lastFrameMs = -Infinity;
-  /** Permanent lines to print with the next frame. */
-  #lasting: string[] = [];
   #frameDueMs = Infinity;
   #isHinted = false;
   readonly #warned = new Set<string>();
+  /** The IDs of the services that had to be waited for. */
+  readonly #awaited = new Set<string>();
 
   constructor(
     context: CommandContext,
@@ -36,22 +42,20 @@ export class RolloutOutput {
   ) {
     this.#context = context;
     this.#options = options;
-    this.#live = context.terminal && new LiveArea(context.outputs.stderr);
+    this.#pulls = new PullWatch(context);
   }
 
-  /** When to redraw, if the last frame was skipped by the rate limit. */
+  /** When to call `draw` again, even if nothing has changed. */
   get frameDueMs(): number {
     return this.#frameDueMs;
   }
 
   /** Prints a line that is not about a specific task. */
   say(line: string): void {
-    if (this.#options.isQuiet) return;
-    if (this.#live === undefined) this.#context.tell(`${line}\n`);
-    else this.#live.draw([line], []);
+    if (!this.#options.isQuiet) this.#print([line]);
   }
 
-  /** Prints new task events. On a terminal, only problems are printed, with the next frame. */
+  /** Prints new task events. On a terminal, only problems are printed. */
   report({ events, obstacle, verdict, warnings = [] }: Progress): void {
     for (const warning of warnings) this.#warnOnce(warning);
     if (this.#options.isQuiet) {
@@ -59,52 +63,56 @@ export class RolloutOutput {
       if (verdict.kind === "under-way" && obstacle !== undefined) this.#warnOnce(obstacle);
       return;
     }
-    const shown = this.#live === undefined ? events : events.filter(({ isProblem }) => isProblem);
-    this.#print([...shown.map(({ text }) => text), ...this.#takeHint(events)]);
+    const shown = this.#context.terminal
+      ? events.filter((it) => it.isProblem && !it.isRoutine)
+      : events;
+    this.#print([...shown.map(({ text }) => text), ...this.#takeHint(shown)]);
   }
 
-  /** Prints the final count of a service's tasks. */
-  conclude(service: Service | undefined, { instances }: Progress): void {
+  /** Prints the final count of a service's tasks. A terminal does not list a service that was already fine. */
+  conclude({ id, isUnchanged, progress: { instances, verdict }, view }: WatchedService): void {
+    const { now, terminal } = this.#context;
+    const service = view?.service;
     if (this.#options.isQuiet || service === undefined || instances === undefined) return;
     // A cron job has no tasks of its own.
-    const nextRun = isCronJob(service.spec) ? describeNextRun(service, this.#context.now()) : "";
-    this.#print([nextRun.trimEnd() || formatCounts(service, instances)]);
+    const nextRun = isCronJob(service.spec) ? describeNextRun(service, now()) : "";
+    const line = nextRun.trimEnd() || formatCounts(service, instances);
+    if (terminal === undefined) this.#print([line]);
+    else if (verdict.kind !== "done") this.#print([`${marks.bad} ${line}`]);
+    else if (!isUnchanged || this.#awaited.has(id)) this.#print([`${marks.good} ${line}`]);
   }
 
-  /** On a terminal, draws the tasks that the service is still waiting for. */
-  draw(service: Service | undefined, progress: Progress): void {
-    if (this.#options.isQuiet || this.#live === undefined) return;
-    const nowMs = this.#context.now();
+  /** On a terminal, draws the services that are not done, with the tasks that they are waiting for. */
+  draw(all: readonly WatchedService[]): void {
+    const { now, terminal } = this.#context;
+    if (this.#options.isQuiet || terminal === undefined) return;
+    const nowMs = now();
     if (nowMs < this.#lastFrameMs + frameMs) {
       this.#frameDueMs = this.#lastFrameMs + frameMs;
       return;
     }
     this.#lastFrameMs = nowMs;
-    this.#flush(this.#frame(service, progress));
+    this.#frameDueMs = nowMs + tickMs;
+    const pending = all.filter(({ progress }) => progress.verdict.kind === "under-way");
+    for (const { id } of pending) this.#awaited.add(id);
+    terminal.showLive(this.#toFrame(pending, Math.min(liveRowsMax, terminal.rows - 1)), liveStyle);
   }
 
-  /** Clears the live area. */
+  /** Clears the live lines. */
   finish(): void {
-    if (!this.#options.isQuiet) this.#flush([]);
+    this.#frameDueMs = Infinity;
+    this.#pulls.reset();
+    if (!this.#options.isQuiet) this.#context.terminal?.showLive([]);
   }
 
   #warnOnce(warning: string): void {
     if (this.#warned.has(warning)) return;
     this.#warned.add(warning);
-    const line = `Warning: ${toPrintable(warning)}`;
-    if (this.#options.isQuiet) this.#context.tell(`${line}\n`);
-    else this.#print([line]);
+    this.#print([`Warning: ${toPrintable(warning)}`]);
   }
 
   #print(lines: readonly string[]): void {
-    if (this.#live === undefined) this.#context.tell(lines.map((line) => `${line}\n`).join(""));
-    else this.#lasting.push(...lines);
-  }
-
-  #flush(frame: readonly string[]): void {
-    this.#frameDueMs = Infinity;
-    this.#live?.draw(this.#lasting, frame);
-    this.#lasting = [];
+    this.#context.tell(lines.map((line) => `${line}\n`).join(""), eventStyle);
   }
 
   /** Returns a one-time hint about --timeout when the wait may never finish, which would hang a script. */
@@ -114,15 +122,22 @@ export class RolloutOutput {
     return this.#isHinted ? [waitingHint] : [];
   }
 
-  #frame(service: Service | undefined, { instances, places }: Progress): readonly string[] {
-    const { terminal } = this.#context;
-    if (service === undefined || instances === undefined || terminal === undefined) return [];
-    const rows = Math.min(liveRowsMax, terminal.rows - 3);
-    return formatLive(service, instances, {
-      ...terminal,
-      rows,
-      nodeNames: this.#options.nodeNames,
-      places,
-    });
+  /** The services share the rows equally. */
+  #toFrame(pending: readonly WatchedService[], rowsMax: number): readonly string[] {
+    const shown = pending.length > rowsMax ? pending.slice(0, Math.max(0, rowsMax - 1)) : pending;
+    const lines = shown.flatMap(({ addedMs, progress: { instances, places }, view }) =>
+      view?.service === undefined || instances === undefined
+        ? []
+        : formatLive(view.service, instances, {
+            // The heading and the count of further tasks take a row each.
+            rows: Math.floor(rowsMax / pending.length) - 2,
+            nodeNames: this.#options.nodeNames,
+            places,
+            elapsedMs: this.#context.now() - addedMs,
+            describePull: (task) => this.#pulls.describe(task),
+          }),
+    );
+    const hidden = pending.length - shown.length;
+    return hidden === 0 ? lines : [...lines, `and ${hidden} more services`];
   }
 }

@@ -32,6 +32,8 @@ export interface AddedService {
   /** The user requested a rollback, so it does not count as a failure. */
   readonly isRollback: boolean;
   readonly isScaling?: boolean;
+  /** The command has not written the service. */
+  readonly isUnchanged?: boolean;
 }
 
 /** The service that ended a wait. The verdict is `under-way` on a timeout. */
@@ -156,10 +158,10 @@ export class ServicesWatch {
       }
       if (hasFailed(verdict) || now() >= deadlineMs) {
         if (hasFailed(verdict)) this.#output.finish();
-        else this.#output.draw(watched.view?.service, watched.progress);
+        else this.#output.draw(all);
         return { watched, verdict };
       }
-      this.#output.draw(watched.view?.service, watched.progress);
+      this.#output.draw(all);
       await this.#takeChanges(next, all, Math.min(this.#output.frameDueMs, deadlineMs));
     }
   }
@@ -189,7 +191,7 @@ export class ServicesWatch {
       if (waiting !== undefined && waiting !== watched.waiting) this.#output.say(waiting);
       watched.waiting = waiting;
       const isStaged = service !== undefined && findHoldReason(service) === "staged";
-      if (isLast && !isStaged && !watched.isConcluded) this.#output.conclude(service, progress);
+      if (isLast && !isStaged && !watched.isConcluded) this.#output.conclude(watched);
       watched.isConcluded = isLast;
     }
   }

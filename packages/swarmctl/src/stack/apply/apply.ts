@@ -19,6 +19,7 @@ import { type EarlyRole, findEarlyRoles, listEarlyChanges } from "../plan/plan-h
 import { groupServices } from "../plan/service-groups.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 import { listVersions, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
+import { isOnOneTerminal } from "../report/release-report.ts";
 import { storeWithDeployment } from "../stored/keep-project.ts";
 import { limitRights } from "../stored/limit-rights.ts";
 import { awaitGone, withRuns } from "./await-gone.ts";
@@ -328,8 +329,10 @@ class Deployment {
       if (change.kind === "remove" && change.isRepeated) return [];
       const own = toSteps(change, extentOf(change) === "staged");
       const isFinal = extentOf(change) === "whole" && change.kind !== "release";
+      const isShownLive =
+        !isDetached && isOnOneTerminal(this.#context) && ["create", "update"].includes(change.kind);
       const onApplied = (service: Service | undefined): void => {
-        if (!isQuiet) this.#context.write(describeChange(change));
+        if (!isQuiet && !isShownLive) this.#context.write(describeChange(change));
         if (service === undefined || change.kind === "remove") return;
         this.#expected.addWritten(service);
         // If the service's own update is in a later transaction, it hits a version conflict and is planned again.

@@ -67,7 +67,7 @@ export class StackWait {
       .reduce((newest, { meta }) => Math.max(newest, meta.version.index), 0);
     // The files match the spec that the rollback restores.
     const isRollback = service.updateStatus?.state.startsWith("ROLLBACK") === true;
-    this.#added.set(nameOf(service), { service, sinceIndex, isRollback });
+    this.#added.set(nameOf(service), { service, sinceIndex, isRollback, isUnchanged: true });
   }
 
   #forget(name: string): void {

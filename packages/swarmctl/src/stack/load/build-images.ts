@@ -7,12 +7,23 @@ import type { StackService } from "@swarmkit/spec/compose";
 import { formatPlatform, toPlacementPlatform } from "@swarmkit/spec/images";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
+import { formatElapsed } from "../../format/progress.ts";
+import { marks } from "../../format/style.ts";
+import type { BuildCommand } from "../../local/local-engine.ts";
+import type { SavedImage } from "../../local/saved-image.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type LocalImage, toLocalImage, toSwarmName } from "../../operations/images/push-image.ts";
+import { foldsBuilds, withFoldedLog } from "./build-log.ts";
 
 /** The images of one deployment, by service name. Services can share one. */
 export class BuiltImages {
   readonly #byService = new Map<string, LocalImage>();
+  #folded = "";
+
+  /** A line for each build whose log was folded. */
+  get folded(): string {
+    return this.#folded;
+  }
 
   get all(): readonly LocalImage[] {
     return [...new Set(this.#byService.values())];
@@ -36,18 +47,18 @@ export class BuiltImages {
       const { build, key } = service;
       if (build === undefined || byName.has(build.image)) continue;
       const platform = choosePlatform(context, service, nodes);
-      if (!isQuiet) context.tell(`Building ${build.image} for ${platform}\n`);
-      const words = ["--platform", platform, ...build.words];
+      const [words, startedMs] = [["--platform", platform, ...build.words], context.now()];
       const name = toSwarmName(build.image, build.pushedName);
-      const saved = await (await context.openLocalEngine())
-        .build(
-          { ...build, words, usesLocalImages: build.needs.length > 0 },
-          { isQuiet, signal: context.signal },
-        )
-        .catch((error: unknown) => {
+      const command = { ...build, words, usesLocalImages: build.needs.length > 0 };
+      const subject = `${build.image} for ${platform}`;
+      const saved = await runBuild(context, command, `Building ${subject}`, isQuiet).catch(
+        (error: unknown) => {
           if (!(error instanceof CliError) || error.kind !== "failed") throw error;
           throw new CliError("failed", { ...error.parts, what: `cannot build services.${key}` });
-        });
+        },
+      );
+      if (foldsBuilds(context))
+        this.#folded += `${marks.good} Built ${subject} (${formatElapsed(context.now() - startedMs)})\n`;
       const image = await toLocalImage(saved, { wanted: build.image, name }, nodes);
       byName.set(build.image, image);
       this.#byService.set(service.name, image);
@@ -62,6 +73,21 @@ export class BuiltImages {
   async discard(): Promise<void> {
     await Promise.all(this.all.map(({ saved }) => saved.discard()));
   }
+}
+
+async function runBuild(
+  context: CommandContext,
+  command: BuildCommand,
+  title: string,
+  isQuiet: boolean,
+): Promise<SavedImage> {
+  const engine = await context.openLocalEngine();
+  const build = (onOutput?: (text: string) => void): Promise<SavedImage> =>
+    engine.build(command, { onOutput, signal: context.signal });
+  if (isQuiet) return await build(() => undefined);
+  if (foldsBuilds(context)) return await withFoldedLog(context, title, build);
+  context.tell(`${title}\n`);
+  return await build();
 }
 
 /** Puts each service after those whose images its build uses. */

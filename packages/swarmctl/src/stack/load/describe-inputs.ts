@@ -9,6 +9,7 @@ import { toPrintable } from "../../format/printable.ts";
 import { formatPorts } from "../../format/rows/ports.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { StackPlan } from "../plan/plan.ts";
+import type { BuiltImages } from "./build-images.ts";
 
 export function describeFiles({ sources, variables }: LoadedProject, directory: string): string {
   const show = (path: string): string =>
@@ -24,8 +25,20 @@ export function describeFiles({ sources, variables }: LoadedProject, directory: 
   return `Using ${toPrintable([...files, ...sources.others.map(show), ...stored].join(", "))}\n`;
 }
 
+/** On a terminal, a deployment mentions only what it changes, and its last line has the addresses. */
+export function describeInputs(
+  { terminal }: CommandContext,
+  plan: StackPlan,
+  { folded }: BuiltImages,
+  isDryRun: boolean,
+): string {
+  if (terminal === undefined || isDryRun) return folded + describePorts(plan);
+  const services = plan.services.filter(({ kind }) => kind !== "keep");
+  return services.length === 0 ? "" : folded + describePorts({ services });
+}
+
 /** Returns a line for each service that publishes ports, and marks the ports that are not open yet. */
-export function describePorts({ services }: StackPlan): string {
+function describePorts({ services }: Pick<StackPlan, "services">): string {
   return services
     .map((step) => {
       const known = new Set(

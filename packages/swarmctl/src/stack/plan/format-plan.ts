@@ -15,8 +15,8 @@ export type Line = readonly [
   remark: string,
 ];
 
-export function formatPlan(plan: StackPlan): string {
-  const lines: readonly Line[] = [
+function toLines(plan: StackPlan): readonly Line[] {
+  return [
     ...plan.networks.map(describeNetwork),
     ...plan.volumes.map(describeVolume),
     ...plan.data.map(describeData),
@@ -30,6 +30,14 @@ export function formatPlan(plan: StackPlan): string {
       ],
     ),
   ];
+}
+
+export function isUpToDate(plan: StackPlan): boolean {
+  return toLines(plan).every(([sign]) => sign === "=");
+}
+
+export function formatPlan(plan: StackPlan): string {
+  const lines = toLines(plan);
   const changes = lines.filter(([sign]) => sign !== "=");
   const kept = lines.length - changes.length;
   const text = formatLines(changes);
