@@ -112,6 +112,8 @@ export const taskMarkers = {
   strictDirectoryClaims: "swarmkit.ts.strict-directory-claims",
   /** Only in assignments to a task with protected data: by host path, the mount point of a directory that has had no files, or its `//SERVER/PATH`, as JSON. */
   mountClaims: "swarmkit.ts.mount-claims",
+  /** Only in assignments: the node's directories that deployers can write to, or once could, as JSON. */
+  lentDirectories: "swarmkit.ts.lent-directories",
   /** The task was shut down while its node was down, so the node has not been told yet. */
   lost: "swarmkit.ts.lost",
   /** The ID of the node on which the slot's last running task ended without being told to. */

@@ -16,7 +16,10 @@ import {
 import { writeJson } from "../../../packages/spec/src/template/index.ts";
 import { warningRecords } from "../../../packages/swarmd/src/core/records/warnings.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
-import { DockerApiWorld } from "../../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
+import {
+  ask,
+  DockerApiWorld,
+} from "../../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
 import { present } from "../engine/present.ts";
 
 /** The fields of the requests that create or update a network, a node or a service. */
@@ -57,11 +60,12 @@ function toDockerRequest(name: string, request: ControlRequest, view: ReadView) 
   };
 }
 
-/** Returns the response, or else the event for a route that has no field for warnings. */
+/** Returns the response, or else the event for a route that has no field for warnings. `keyId` is a user's. */
 export async function sendToDockerApi(
   { view }: { readonly view: ReadView },
   name: string,
   request: ControlRequest,
+  keyId?: string,
 ): Promise<string> {
   const docker = new DockerApiWorld();
   onTestFinished(() => docker.close());
@@ -78,7 +82,7 @@ export async function sendToDockerApi(
     docker.control.add(table, ...view.find(table, { by: "all" }));
   await docker.open();
   const { store } = docker.control;
-  const { text } = await docker.ask({
+  const { text } = await ask(keyId ? await docker.listenAs(keyId) : docker.socketPath, {
     method: "POST",
     ...toDockerRequest(name, request, store.view()),
   });

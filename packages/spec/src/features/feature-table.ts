@@ -7,6 +7,7 @@ import { meetsConstraints } from "../constraint.ts";
 import { isIsolated } from "../gateway/isolation.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { resourceKinds } from "../labels.ts";
+import { listLoans } from "../loans/loans.ts";
 import { findHomeOf } from "../local-data/directories.ts";
 import { isMoveOver, moveRecords } from "../local-data/records.ts";
 import { usesNetworkPlugin } from "../networks.ts";
@@ -283,6 +284,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     firstUse: "consent",
     promotion: "consent",
     findUses: services(isStopped),
+  },
+  loans: {
+    title: "lent mounts and devices",
+    since: "0.6.0",
+    consequence: "deployers cannot use them, and nodes do not check paths for planted links",
+    firstUse: "refuse",
+    promotion: "warn",
+    findUses: (state) => (listLoans(state).length > 0 ? ["the swarm"] : []),
   },
 };
 

@@ -35,6 +35,7 @@ export const leaderFeatures = [
   "safe-defaults",
   "clusters",
   "stopped-services",
+  "loans",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

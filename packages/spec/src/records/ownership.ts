@@ -3,14 +3,14 @@ import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
 
 export interface Claim {
-  /** `service`, `port`, `route`, `volume`, `network`, `secret` or `config`. */
+  /** `service`, `port`, `route`, `volume`, `network`, `secret`, `config`, or a lent `mount` or `device`. */
   readonly kind: string;
   readonly name: string;
   /** Empty for a volume that only looks like a stack's. */
   readonly stack: string;
   /** Empty if the leader has adopted the resource. */
   readonly creator: string;
-  /** The ID of the object or of the volume's data. An older leader may have given the name to another. */
+  /** The ID of the object, of the volume's data, or of a loan's node. An older leader may have given the name to another. */
   readonly objectId: string;
   /** No service of the stack has this name, port or route at present. */
   readonly isIdle: boolean;

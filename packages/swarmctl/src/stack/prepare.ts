@@ -17,6 +17,7 @@ import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./ado
 import { checkDrift } from "./adopt/check-drift.ts";
 import { checkObstacles } from "./adopt/check-obstacles.ts";
 import { reviewOwnFiles } from "./adopt/own-files.ts";
+import { checkAccessEarly } from "./check/check-access.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
 import { describeWholeCanaries } from "./check/describe-canaries.ts";
 import { describeUnchecked } from "./check/describe-unchecked.ts";
@@ -182,6 +183,7 @@ async function planLoadedStack(
 ): Promise<Prepared> {
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
+  await checkAccessEarly(context, { ...placed, compose, data, parts, profiles, stack });
   if (!placed.isStored && parts.services.some(({ build }) => build !== undefined)) {
     const before = await loadPresent(context);
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);

@@ -21,6 +21,7 @@ import { describeAdoption } from "../../stack/adopt/adoption.ts";
 import { applyPlan } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { specsOf } from "../../stack/history/judge-revisions.ts";
+import { offerLoans } from "../../stack/loans/offer-loans.ts";
 import { findReverts } from "../../stack/plan/find-reverts.ts";
 import { formatLines, formatPlan, isUpToDate } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
@@ -82,6 +83,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       if (isPlan) return;
       const acceptedRisks = await confirmRisks(context, risks);
       if (flags.yes !== true) await askFirst(context, prepared, losses);
+      await offerLoans(context, prepared, flags.yes !== true);
       const target = { stack: plan.stack, isBuild: true };
       for (const image of images) await pushImage(context, image, target, flags.quiet === true);
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };

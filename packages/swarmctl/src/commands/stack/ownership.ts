@@ -7,6 +7,7 @@ import {
   updateRecord,
 } from "@swarmkit/proto/records";
 import { driverOf, isIngress, overlayDriver } from "@swarmkit/spec";
+import { admitsLinks, formatLoan, isHostUseKind, parseLoan } from "@swarmkit/spec/loans";
 import { type Claim, claimKey, claimRecords, isObjectKind, newClaim } from "@swarmkit/spec/records";
 import { seriesOf, stackOf } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -17,6 +18,7 @@ import {
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
 import { type Described, loadPresent, nameOf, type Present } from "../../stack/present.ts";
+import { lendHost } from "./lend-host.ts";
 
 type Flags = Omit<ListFlags, "filter">;
 
@@ -55,21 +57,40 @@ export const stackResources: AnyCommand = defineCommand<Flags>({
   },
 });
 
-export const stackLend: AnyCommand = defineCommand({
-  summary: "Let a stack use networks, secrets or configs that it cannot remove",
+export const stackLend: AnyCommand = defineCommand<{ readonly mounts: boolean }>({
+  summary: "Let a stack use networks, secrets, configs, bind mounts or devices",
+  examples: [
+    ["Lend what the stack's services mount now", "swarmctl stack lend shop --mounts"],
+    ["Lend one directory, read-only", "swarmctl stack lend shop mount/host-1:/srv/media:ro"],
+    ["Lend a device on every node", "swarmctl stack lend shop device/@all:/dev/ttyUSB0"],
+    ["Lend a network and a secret", "swarmctl stack lend shop network/db secret/stripe"],
+  ],
   argument: { name: "stack" },
   moreArguments: resourceArguments,
-  flags: {},
-  async run(context, { more, names: [stack] }) {
+  flags: {
+    mounts: {
+      kind: "switch",
+      summary:
+        "lend the bind mounts and devices that the stack's services have now, unless they give root",
+    },
+  },
+  async run(context, { flags, more, names: [stack] }) {
     const { client } = context;
-    if (more.length === 0 || !/^[\w.-]+$/.test(stack))
+    const includesUsed = flags.mounts === true;
+    if ((more.length === 0 && !includesUsed) || !/^[\w.-]+$/.test(stack))
       throw usageError(
         "nothing was lent",
         "a stack and a resource are required",
         "write, for example, 'stack lend shop network/db'",
       );
     const present = await loadPresent(context);
-    for (const loan of more.flatMap((id) => toLoans(present, stack, id))) {
+    const { ids = [], objects = [] } = Object.groupBy(more, (id) =>
+      isHostUseKind(id.split("/")[0] ?? "") ? "ids" : "objects",
+    );
+    const loans = objects.flatMap((id) => toLoans(present, stack, id));
+    if (ids.length > 0 || includesUsed)
+      await lendHost(context, present, { stack, ids, includesUsed });
+    for (const loan of loans) {
       const old = await findRecord(client, claimRecords, claimKey(loan));
       const creator = old?.record.creator ?? "";
       await putRecord(client, claimRecords, claimKey(loan), { ...loan, creator }, old?.resource);
@@ -83,8 +104,9 @@ export const stackRelease: AnyCommand = defineCommand({
   argument: { name: "stack" },
   moreArguments: resourceArguments,
   flags: {},
-  async run(context, { more, names: [stack] }) {
+  async run(context, { more: given, names: [stack] }) {
     const { client, write } = context;
+    const more = given.map(normalizeId);
     const present = await loadPresent(context);
     const versionIds = more.flatMap((id) => findVersions(present, id)).map(({ id }) => id);
     const chosen = (await listRecords(client, claimRecords)).filter(
@@ -93,7 +115,7 @@ export const stackRelease: AnyCommand = defineCommand({
         (more.length === 0
           ? record.isIdle
           : (more.includes(idOf(record)) || versionIds.includes(record.objectId)) &&
-            (record.isIdle || record.isManual)),
+            (record.isIdle || record.isManual || isHostUseKind(record.kind))),
     );
     const refused = more.find((id) => !chosen.some(({ record }) => idOf(record) === id));
     if (refused !== undefined)
@@ -103,7 +125,8 @@ export const stackRelease: AnyCommand = defineCommand({
         remedy: `check 'swarmctl stack resources ${stack}', and take a port or route off its service, or remove a volume`,
       });
     for (const { record, resource } of chosen) {
-      if (record.isIdle || record.isShared) await removeRecord(client, resource);
+      if (record.isIdle || record.isShared || !isRemembered(record))
+        await removeRecord(client, resource);
       else
         await updateRecord(client, claimRecords, resource, {
           isManual: false,
@@ -111,9 +134,29 @@ export const stackRelease: AnyCommand = defineCommand({
           isPinned: false,
         });
       write(`${idOf(record)}\n`);
+      if (isHostUseKind(record.kind) && record.isLent) context.tell(describeEnd(record));
     }
   },
 });
+
+function normalizeId(id: string): string {
+  const terms = parseLoan(id);
+  return terms.ok ? formatLoan(terms.value) : id;
+}
+
+/** A directory that a stack could write to may have its links, so it stays guarded until a second release. */
+function isRemembered(claim: Claim): boolean {
+  if (!isHostUseKind(claim.kind)) return true;
+  const terms = parseLoan(idOf(claim));
+  return claim.isLent && terms.ok && admitsLinks(terms.value);
+}
+
+function describeEnd(claim: Claim): string {
+  const guard = isRemembered(claim)
+    ? ". Nodes refuse to mount paths below it until you have checked it for symbolic links, and release it again"
+    : "";
+  return `Note: the services that use it keep it until you change or remove them${guard}\n`;
+}
 
 /** A loan covers every version of a secret or config. */
 function findVersions(present: Present, id: string): readonly (Described & { id: string })[] {
@@ -130,8 +173,8 @@ function toLoans(present: Present, stack: string, id: string): readonly Claim[] 
   if (!isObjectKind(kind))
     throw usageError(
       what,
-      "it is not a network, secret or config",
-      "write network/NAME, secret/NAME or config/NAME",
+      "it is not a network, secret, config, mount or device",
+      "write network/NAME, secret/NAME, config/NAME, mount/NODE:PATH or device/NODE:PATH",
     );
   // Other networks reach the host or its LAN.
   const networks = present.networks.filter(
@@ -159,8 +202,9 @@ function idOf({ kind, name }: Claim): string {
   return `${kind}/${name}`;
 }
 
-function stateOf({ isIdle, isLent, isManual }: Claim): string {
+function stateOf({ isIdle, isLent, isManual, kind }: Claim): string {
   if (isIdle) return "unused";
   if (isLent) return "lent";
+  if (isHostUseKind(kind)) return "ended";
   return isManual ? "manual" : "owned";
 }

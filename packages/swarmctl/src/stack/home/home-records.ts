@@ -1,7 +1,9 @@
 // Loads and writes the records that a deployment with a home depends on. Docker's managers have none.
 
 import { isDeepStrictEqual } from "node:util";
-import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
+import { getCodec } from "@swarmkit/proto";
+import { findRecord, listRecords, listResources, putRecord } from "@swarmkit/proto/records";
+import type { Resource } from "@swarmkit/proto/types";
 import {
   directoryRecords,
   homeRecords,
@@ -68,4 +70,24 @@ export async function confirmCopies(
     for (const { key, record, resource } of listed)
       await putRecord(client, directoryRecords, key, withConfirmedCopies(record, nodes), resource);
   }
+}
+
+/** Returns the homes of all stacks, for a `SwarmState`. */
+export function listHomes({ client }: CommandContext): Promise<readonly Resource[]> {
+  return listResources(client, [homeRecords]);
+}
+
+/** Returns the records as they will be once the deployment has recorded its home. */
+export function withHome(
+  records: readonly Resource[],
+  stack: string,
+  labels: Readonly<Record<string, string>> = {},
+): readonly Resource[] {
+  if (Object.keys(labels).length === 0) return records;
+  const name = homeRecords.namePrefix + stack;
+  const home = getCodec("Resource").create({
+    kind: homeRecords.kind,
+    annotations: { name, labels },
+  });
+  return [...records.filter(({ annotations }) => annotations.name !== name), home];
 }

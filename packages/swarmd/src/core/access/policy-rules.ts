@@ -19,9 +19,10 @@ import {
 } from "@swarmkit/spec/policies";
 import { stackOf } from "@swarmkit/spec/stack";
 import { allowed, type FieldRule, needsAdmin, type Place, problem } from "./field-rules.ts";
+import { type BorrowerPlace, checkDevices } from "./loan-rules.ts";
 import { findRivalStack, findServiceStack } from "./ownership.ts";
 
-type Entry = readonly [label: string, rule: FieldRule<string>];
+type Entry = readonly [label: string, rule: FieldRule<string, BorrowerPlace>];
 
 /** These affect only the service itself. `stack-claims.ts` checks the routes and the ports. */
 const harmless: readonly string[] = [
@@ -55,7 +56,7 @@ const harmless: readonly string[] = [
   ...["backup-exclude", "backup-verify", "restore-command", "verify-command"],
 ];
 
-function byValue<T>({ label, type }: Policy<T>, rule: FieldRule<T>): Entry {
+function byValue<T>({ label, type }: Policy<T>, rule: FieldRule<T, BorrowerPlace>): Entry {
   const { parse, parseStored = parse } = type;
   return [
     label,
@@ -75,7 +76,7 @@ function unless<T>(policy: Policy<T>, reachesHost: (value: T) => boolean, what: 
 /** Nodes read these from the container's labels, and managers copy them there from the service's. */
 const containerEntries: readonly Entry[] = [
   unless(privilegedPolicy, (isPrivileged) => isPrivileged, "a privileged container"),
-  unless(devicesPolicy, (devices) => devices.length > 0, "a device"),
+  byValue(devicesPolicy, checkDevices),
   ...[cgroupnsPolicy, ipcPolicy, pidPolicy, usernsPolicy, utsPolicy].map((policy) =>
     unless(
       policy,
@@ -131,7 +132,7 @@ function reachesOthers({ matches, text, value }: AffinityRule, { stack, view }: 
   );
 }
 
-export const containerLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map([
+export const containerLabelRules: ReadonlyMap<string, Entry[1]> = new Map([
   ...containerEntries,
   // The leader replaces this label, and nodes verify it.
   [otherMarkers.signatures, allowed],
@@ -139,7 +140,7 @@ export const containerLabelRules: ReadonlyMap<string, FieldRule<string>> = new M
   [serviceMarkers.pod, allowed],
 ]);
 
-export const serviceLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map([
+export const serviceLabelRules: ReadonlyMap<string, Entry[1]> = new Map([
   ...containerEntries,
   ...harmless.map((name): Entry => [labelPrefix + name, allowed]),
   affinity,

@@ -204,7 +204,7 @@ const task: FieldRule<TaskSpec, TaskPlace> = (spec, place) => {
 };
 
 const service = fields<ServiceSpec, TaskPlace>({
-  annotations: fields<Annotations>({
+  annotations: fields<Annotations, TaskPlace>({
     name: ownName,
     labels: labels(serviceLabelRules),
     indices: adminOnly("an index"),
@@ -238,7 +238,11 @@ export function checkServiceAccess(
   title = "service",
 ): Problems {
   return checkInStack(title, spec, scope, (checked, place) => [
-    ...service(checked, { ...place, serviceName: checked.annotations.name }),
+    ...service(checked, {
+      ...place,
+      serviceName: checked.annotations.name,
+      borrower: { spec: checked },
+    }),
     ...checkKeptVolumes(checked.annotations.name, enter(place, "annotations.name")),
     ...checkMemberVolumes(checked, enter(place, "task.container.mounts")),
     ...checkRouteClaims(checked, place),
@@ -274,6 +278,10 @@ export function checkTaskAccess(checked: Task, scope: Scope): Problems {
     stack,
     path: "task",
     serviceName: checked.serviceAnnotations.name,
+    borrower: {
+      spec: { annotations: checked.serviceAnnotations, task: checked.spec },
+      nodeId: checked.nodeId,
+    },
   };
   return task(checked.spec, place).map((text) => `task ${checked.id}: ${text}`);
 }

@@ -26,12 +26,13 @@ import {
   ownName,
   type Place,
 } from "./field-rules.ts";
+import { type BorrowerPlace, checkBind } from "./loan-rules.ts";
 import { findOwner, findServiceStack } from "./ownership.ts";
 import type { Problems } from "./scope.ts";
 import { isOwnData } from "./volume-owners.ts";
 
 /** A field of a task's spec. */
-export interface TaskPlace extends Place {
+export interface TaskPlace extends BorrowerPlace {
   readonly serviceName: string;
   /** A step of a pod may omit its image, to use that of its container. */
   readonly isStep?: boolean;
@@ -49,12 +50,12 @@ const harmlessTemplates =
   /\{\{\s*\.(?:Task\.(?:Slot|ID|Name)|Service\.ID|Node\.(?:ID|Hostname))\s*\}\}/g;
 
 const mountFields = fields<Mount>({
-  type: oneOf(["VOLUME", "TMPFS", "CLUSTER"], "a bind mount"),
+  type: oneOf(["BIND", "VOLUME", "TMPFS", "CLUSTER"], "a named pipe"),
   source: allowed,
   target: allowed,
   readonly: allowed,
   consistency: allowed,
-  // The type is refused already.
+  // A loan limits these, and the engine ignores or rejects them for the other types.
   bindOptions: allowed,
   tmpfsOptions: allowed,
   volumeOptions: fields<MountVolumeOptions>({
@@ -70,7 +71,11 @@ const mountFields = fields<Mount>({
 });
 
 export function checkMount(mount: Mount, place: TaskPlace): Problems {
-  return [...mountFields(mount, place), ...checkSource(mount, enter(place, "source"))];
+  const ofSource =
+    mount.type === "BIND"
+      ? checkBind(mount, enter(place, "type"))
+      : checkSource(mount, enter(place, "source"));
+  return [...mountFields(mount, place), ...ofSource];
 }
 
 function checkSource({ source, type }: Mount, place: TaskPlace): Problems {
@@ -121,7 +126,7 @@ export function checkKeptVolumes(serviceName: string, place: Place): Problems {
 /** The leader derives a member's volume from a marker and the service's name, which can together spell another stack's. */
 export function checkMemberVolumes(spec: ServiceSpec, place: Place): Problems {
   const given = new Set(spec.task.container?.mounts.map(({ source }) => source));
-  const at = { ...place, serviceName: spec.annotations.name };
+  const at = { ...place, serviceName: spec.annotations.name, borrower: { spec } };
   return (withKeptMounts(place.view, spec).task.container?.mounts ?? [])
     .filter((it) => writtenSourceOf(it) !== it.source && !given.has(it.source))
     .flatMap(({ source }) => checkLocalVolume(source, at));

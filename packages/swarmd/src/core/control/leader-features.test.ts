@@ -5,6 +5,7 @@ import { featureTable, judgePromotion } from "@swarmkit/spec/features";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { leaderFeatures } from "@swarmkit/spec/policies";
+import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService } from "../../testing/builders.ts";
@@ -84,6 +85,16 @@ function deployInHome(api) {
     .add("node", aNode({ id: "home" }))
     .write((tx) => succeed(putRecord(tx, homeRecords, "shop", home)));
   return service({ [stackLabel]: "shop" })(api);
+}
+
+function lend(api) {
+  const { kind } = claimRecords;
+  const claim = { kind: "mount", name: "@all:/srv/shop", stack: "shop", isLent: true };
+  api.call("CreateExtension", { annotations: { name: kind } });
+  return api.call("CreateResource", {
+    kind,
+    annotations: claimRecords.write(claimKey(claim), claim),
+  });
 }
 
 function promote(api) {
@@ -166,6 +177,7 @@ const uses = {
   directories: [deployInHome, "service db"],
   "safe-defaults": [swarm(label("defaults", "safe")), "the swarm"],
   clusters: [service(label("cluster", "ring")), "service db"],
+  loans: [lend, "the swarm"],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 

@@ -19,6 +19,7 @@ import { checkRecordedRequest } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, refuse, refuseWith, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { removeRevisionFiles } from "../records/projects.ts";
+import { checkNewLoan } from "../records/host-loans.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue } from "./find-objects.ts";
@@ -83,6 +84,8 @@ export function createResource(
   };
   const denial = checkRecordedRequest(tx, resource, readIntent(request));
   if (denial !== undefined) return refuseWith(denial.status, denial.finding);
+  const unlendable = checkNewLoan(tx, resource);
+  if (unlendable !== undefined) return unlendable;
   const created = tx.create("resource", resource);
   if (!created.ok && created.reason === "kind-unregistered") {
     return refuse("invalid-argument", `Kind ${kind} is not registered`);

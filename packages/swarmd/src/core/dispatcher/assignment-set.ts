@@ -13,6 +13,7 @@ import { guardDirectories } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";
+import { withLentDirectories } from "./lent-directories.ts";
 import { removedTask } from "./removed-objects.ts";
 import { applyIdentity } from "./task-identity.ts";
 import { isAssigned, isWorthSending } from "./task-updates.ts";
@@ -123,7 +124,8 @@ export class AssignmentSet {
       if (sent !== undefined && !isWorthSending(sent, task)) continue;
       this.#sent.set(task.id, task);
       const guarded = guardDirectories(view, expandKnownPaths(view, task));
-      updated.push({ task: applyIdentity(view, claimMounts(view, guarded), node) });
+      const claimed = withLentDirectories(view, claimMounts(view, guarded), node);
+      updated.push({ task: applyIdentity(view, claimed, node) });
       const isFirst = sent === undefined && !isTerminal(task.status.state);
       if (isFirst) needed.push(...this.#dependencies.take(task.id, referencesOf(task), view));
       this.drivers.forget(task.id);

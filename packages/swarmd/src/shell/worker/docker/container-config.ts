@@ -3,7 +3,7 @@
 import type { HealthConfig, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { toEngineImage } from "@swarmkit/spec/images";
-import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
+import { otherMarkers, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import { stopGraceMs } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
 import type { ContainerCreateOptions } from "dockerode";
@@ -64,10 +64,12 @@ export function toContainerConfig(
 function toLabels(task: Task): Record<string, string> {
   // A Docker leader accepts any label, and this one would disguise the main container as a sidecar.
   const { [otherMarkers.member]: _, ...labels } = task.spec.container?.labels ?? {};
+  // A deployer can inspect its containers, and these paths may be other stacks'.
+  const { [taskMarkers.lentDirectories]: _lent, ...ofTask } = task.annotations.labels;
   const ownerId = task.serviceAnnotations.labels[serviceMarkers.runOf];
   return {
     ...labels,
-    ...task.annotations.labels,
+    ...ofTask,
     ...(ownerId !== undefined && { [serviceMarkers.runOf]: ownerId }),
     [taskLabels.mark]: "",
     [taskLabels.taskId]: task.id,

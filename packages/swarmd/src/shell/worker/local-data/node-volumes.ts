@@ -19,6 +19,7 @@ import type { Disk } from "./disk.ts";
 import { EmptiedData, type EmptiedDataOptions } from "./emptied-data.ts";
 import { LastMountsFile } from "./last-mounts.ts";
 import { admitLinkedPaths } from "./linked-writers.ts";
+import { LoanGuard } from "./loan-guard.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { MoveVolumes, sweepStaging } from "./staging-sweeper.ts";
 import { takeOverVolumes } from "./take-over.ts";
@@ -115,11 +116,13 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
     void emptied.note(kept);
     if (writesData(kept)) reporter.changed();
   };
+  const loans = new LoanGuard(options);
   const moves = new MoveVolumes(markers, options);
   return {
     redirect: (task) => anonymous.redirect(task),
     prepare: (task, callSignal, create, remove) =>
       markers.prepare(task, callSignal, async (missing) => {
+        await loans.admit(task);
         await directories.admit(task);
         await emptied.admit(task);
         // The engine finishes `create` even if it is canceled, so the sweep begins first.
@@ -128,6 +131,7 @@ function createGuard(parts: Parts, options: NodeVolumesOptions): VolumeGuard {
       }),
     // The engine's mount event then triggers the report.
     start: async (task, callSignal) => {
+      await loans.admit(task);
       await directories.admit(task);
       await admitLinkedPaths(options, task, callSignal);
       moves.started(task.id);

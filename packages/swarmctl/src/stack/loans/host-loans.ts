@@ -1,0 +1,168 @@
+// Finds, checks and records the loans of a host's paths and devices. The leader and the nodes enforce them.
+
+import { findRecord, listResources, putRecord } from "@swarmkit/proto/records";
+import type { Node, Resource, ServiceSpec } from "@swarmkit/proto/types";
+import { findHome, findHost, isWithin } from "@swarmkit/spec/directories";
+import {
+  canRedirect,
+  everyNode,
+  findLoan,
+  findOnlyNode,
+  formatLoan,
+  givesRoot,
+  hostUseKinds,
+  type Loan,
+  type LoanTerms,
+  listHostPaths,
+  listHostUses,
+  listLoans,
+  mayBeOn,
+  namesOneHost,
+  proposeLoan,
+  toLoanClaim,
+} from "@swarmkit/spec/loans";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { claimKey, claimRecords } from "@swarmkit/spec/records";
+import { stackOf } from "@swarmkit/spec/stack";
+import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
+import type { ErrorParts } from "../../base/errors.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import { listHomes, replaceHome } from "../home/home-records.ts";
+import type { Present } from "../present.ts";
+
+/** Returns the loans and the homes of all stacks. */
+export async function loadLoanRecords(context: CommandContext): Promise<readonly Resource[]> {
+  const prefixes = hostUseKinds.map((kind) => ({
+    namePrefix: `${claimRecords.namePrefix}${kind}/`,
+  }));
+  return (await Promise.all([listResources(context.client, prefixes), listHomes(context)])).flat();
+}
+
+export function toLoanState({ nodes }: Present, records: readonly Resource[]): SwarmState {
+  return toSwarmState({ node: nodes, resource: records });
+}
+
+/** Returns the loans that a deployer would need for the specs, and lacks. */
+export function listLacking(
+  state: SwarmState,
+  stack: string,
+  specs: readonly ServiceSpec[],
+): readonly Loan[] {
+  const lacking = specs.flatMap((spec) =>
+    listHostUses(spec.task)
+      .filter((use) => findLoan(state, { stack, spec }, use) === undefined)
+      .flatMap((use) => {
+        const terms = proposeLoan(state, { stack, spec }, use);
+        const node = findOnlyNode(state, { stack, spec }, use);
+        return terms ? [toLoan(state, stack, terms, node)] : [];
+      }),
+  );
+  return [...new Map(lacking.map((loan) => [formatLoan(loan), loan])).values()];
+}
+
+export function toLoan(state: SwarmState, stack: string, terms: LoanTerms, node?: Node): Loan {
+  const named = namesOneHost(terms) ? (node ?? findLentNode(state, terms)) : undefined;
+  return { ...terms, stack, nodeId: named?.id ?? "", isEnded: false };
+}
+
+function findLentNode(state: SwarmState, loan: LoanTerms & Partial<Loan>): Node | undefined {
+  const host = { nodeId: loan.nodeId ?? "", hostname: loan.nodes };
+  return namesOneHost(loan) ? findHost(state.find("node", { by: "all" }), host) : undefined;
+}
+
+/** Returns why nodes would reject tasks once the loan exists. `batch` has the loans that are made together. */
+export function findObstacle(
+  state: SwarmState,
+  specs: readonly ServiceSpec[],
+  loan: Loan,
+  batch: readonly Loan[],
+): Omit<ErrorParts, "what"> | undefined {
+  const node = findLentNode(state, loan);
+  const others = [...listLoans(state), ...batch].filter((it) => mayBeOn(state, it, node));
+  const outer = others.find((it) => canRedirect(it, loan.source));
+  if (outer !== undefined) {
+    const release = formatShellLine([
+      "swarmctl",
+      "stack",
+      "release",
+      outer.stack,
+      formatLoan(outer),
+    ]);
+    return {
+      why: `stack ${outer.stack} can replace it with a symbolic link, because it is below ${outer.source}`,
+      remedy: outer.isEnded
+        ? `stop the containers that mount ${outer.source}, check it for links, and run '${release}'`
+        : `mount only ${outer.source}, or move the inner path out of it`,
+    };
+  }
+  const inner = [
+    ...others
+      .filter(({ isEnded }) => !isEnded)
+      .map(({ source, stack }) => [`stack ${stack}`, source] as const),
+    ...specs.flatMap((spec) => listPathsOn(state, spec, node)),
+  ].find(([, path]) => canRedirect(loan, path));
+  return (
+    inner && {
+      why: `${inner[0]} uses ${inner[1]}, which the stack could then replace with a symbolic link`,
+      remedy: `mount only ${loan.source}, or move the inner path out of it`,
+    }
+  );
+}
+
+function listPathsOn(
+  state: SwarmState,
+  spec: ServiceSpec,
+  node: Node | undefined,
+): readonly (readonly [user: string, path: string])[] {
+  const borrower = { stack: stackOf({ spec }) ?? "", spec };
+  return listHostPaths(spec.task).flatMap((source) => {
+    const own = findOnlyNode(state, borrower, { kind: "mount", source, options: [] });
+    const isApart = node !== undefined && own !== undefined && own.id !== node.id;
+    return isApart ? [] : [[`service ${spec.annotations.name}`, source] as const];
+  });
+}
+
+export function describeLoan({ kind, nodes, options, source }: LoanTerms): string {
+  const where =
+    nodes === everyNode ? "every node" : nodes.includes("=") ? `the nodes with ${nodes}` : nodes;
+  const access = kind === "mount" && !options.includes("ro") ? ["writable", ...options] : options;
+  const details = access.map((it) => (it === "ro" ? "read-only" : it)).join(", ");
+  return `${source} on ${where}${details && ` (${details})`}`;
+}
+
+/** Returns undefined for a loan that is not known to give root. */
+export function describeRootAccess(loan: Loan): string | undefined {
+  if (!givesRoot(loan)) return undefined;
+  return `${describeLoan(loan)} gives every deployer of ${loan.stack} root access to the host, and on a manager to the whole swarm`;
+}
+
+export async function recordLoan({ client }: CommandContext, loan: Loan): Promise<void> {
+  const claim = toLoanClaim(loan);
+  const old = await findRecord(client, claimRecords, claimKey(claim));
+  await putRecord(client, claimRecords, claimKey(claim), claim, old?.resource);
+}
+
+/** Only an administrator can change a home, and only its paths keep a deployer's service on its node. */
+export async function addToHome(
+  context: CommandContext,
+  state: SwarmState,
+  specs: readonly ServiceSpec[],
+  stack: string,
+  loans: readonly Loan[],
+): Promise<void> {
+  const home = findHome(state, stack);
+  const node = home && findHost(state.find("node", { by: "all" }), home);
+  if (!home?.directory || node === undefined) return;
+  // A service that mounts the path already must stay where it is.
+  const known = [...home.paths, ...specs.flatMap(({ task }) => listHostPaths(task))];
+  const added = loans
+    .filter(({ kind, nodeId }) => kind === "mount" && nodeId === node.id)
+    .map(({ source }) => source)
+    .filter((path) => isWithin(path, home.directory) && !known.includes(path));
+  if (added.length === 0) return;
+  await replaceHome(context, stack, home, {
+    ...home,
+    paths: [...new Set([...home.paths, ...added])],
+    relativePaths: [...new Set([...home.relativePaths, ...added])],
+  });
+}

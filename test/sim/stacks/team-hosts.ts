@@ -1,0 +1,125 @@
+// Three hosts with users, whose commands use the credentials that `user add` has printed.
+
+import { builtInFeatures, featureLabel } from "../../../packages/spec/src/policies/index.ts";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import { parseCredential } from "../../../packages/swarmctl/src/client/tls/credential.ts";
+import { findKeyId } from "../../../packages/swarmctl/src/client/tls/user-key.ts";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { FakeEngine } from "../../../packages/swarmctl/src/testing/fake-engine.ts";
+import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
+import { authenticate } from "../../../packages/swarmd/src/core/access/authenticate.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import * as users from "../../../packages/swarmd/src/core/users/users.ts";
+import { unwrap } from "../../../packages/swarmd/src/shell/base/refusal-error.ts";
+import type { Command } from "./deploy-world.ts";
+import { AnsweringHosts, server } from "./directory-hosts.ts";
+
+const laptop = { dir: "/opt/checkout", hostname: "laptop", addresses: ["192.168.1.5"] };
+
+export interface TeamCommand extends Partial<Pick<Command, "answer" | "checkout" | "files">> {
+  /** A user's name. By default, the command runs on the server, as root. */
+  readonly by?: string | undefined;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+export class TeamHosts extends AnsweringHosts {
+  readonly engine = new FakeEngine();
+  /** By user. */
+  readonly credentials = new Map<string, string>();
+  #caller: string | undefined;
+
+  constructor() {
+    super();
+    const features = [...builtInFeatures, "device", "host-paths"] as const;
+    const labels = Object.fromEntries(features.map((it) => [featureLabel(it), "true"]));
+    for (const { id } of this.view.find("node", { by: "all" })) this.report(id, labels);
+  }
+
+  /** Changes the labels that a node reports about itself. */
+  report(id: string, labels: Readonly<Record<string, string>>): void {
+    const node = this.view.get("node", id);
+    const { engine } = node.description;
+    const description = {
+      ...node.description,
+      platform: { os: "linux", architecture: "x86_64" },
+      engine: { ...engine, labels: { ...engine.labels, ...labels } },
+    };
+    this.swarm.write((tx) => succeed(tx.update("node", { ...node, description })));
+    this.swarm.settle();
+  }
+
+  keyOf(name: string): string {
+    return findKeyId(parseCredential(this.credentials.get(name) ?? "").value.key);
+  }
+
+  async attempt(line: string, { by, environment, ...more }: TeamCommand = {}) {
+    this.#caller = by;
+    const credential = by && { SWARM_CREDENTIAL: this.credentials.get(by) };
+    const world = {
+      environment: { ...environment, ...credential },
+      openLocalEngine: async () => this.engine,
+    };
+    const program = (words, options) =>
+      runSwarmctl(words, { ...options, world: { ...options.world, ...world } });
+    const user = by === undefined ? {} : { user: this.#principal };
+    const result = await this.run({
+      line,
+      checkout: by ? laptop : server,
+      program,
+      ...user,
+      ...more,
+    });
+    const [, added] = /^user add (\S+)/.exec(line) ?? [];
+    if (added !== undefined) this.credentials.set(added, result.stdout.trim());
+    return { ...result, output: result.stdout + result.stderr };
+  }
+
+  /** Returns the output of a command that must succeed. */
+  async must(line: string, command: TeamCommand = {}): Promise<string> {
+    const { exitCode, output } = await this.attempt(line, command);
+    if (exitCode !== 0) throw new Error(`${line}: ${output}`);
+    return output;
+  }
+
+  service(name: string) {
+    return this.view.find("service", { by: "name", name })[0];
+  }
+
+  get #principal() {
+    if (this.#caller === undefined) return localPrincipal;
+    return authenticate(this.view, this.keyOf(this.#caller), this.swarm.now);
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    const serve = (handler) => (request) => {
+      const [principal, wallNow] = [this.#principal, this.swarm.now];
+      if (principal.kind !== "local" && principal.role !== "admin" && handler !== users.whoAmI)
+        throw new RpcError("PERMISSION_DENIED", "permission denied");
+      const context = { ...this.swarm.controlContext(), principal, wallNow };
+      const outcome = this.swarm.write((tx) => handler(request, tx, context));
+      this.swarm.settle();
+      return unwrap(outcome);
+    };
+    const withNodes = super.extendHandlers(handlers);
+    return {
+      ...withNodes,
+      // Only administrators may ask a node about its paths.
+      ...(this.#caller !== undefined && {
+        callEngine: () => Promise.reject(new RpcError("PERMISSION_DENIED", "permission denied")),
+      }),
+      ListManagers: () => ({
+        rootCertificate: "PEM",
+        managers: [{ usersAddress: "10.9.0.1:4243" }],
+      }),
+      ListLoginRules: () => ({}),
+      async *subscribeLogs() {
+        yield { messages: [] };
+      },
+      AddUser: serve(users.addUser),
+      ListUsers: serve(users.listUsers),
+      RevokeUser: serve(users.revokeUser),
+      WhoAmI: serve(users.whoAmI),
+    };
+  }
+}
