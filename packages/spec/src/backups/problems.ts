@@ -70,6 +70,7 @@ export function findBackupProblems(state: SwarmState, nowMs: number): readonly B
   const recovery = findRecord(state, recoveryRecords, currentKey);
   const check = repository && findRecord(state, checkRecords, repository.id);
   const isEnabled = repository !== undefined;
+  const isDrill = findRecord(state, lineageRecords, currentKey)?.isDrill === true;
   // Either cause stops all backups, and is reported once.
   const canSave = (recovery?.phase ?? "done") === "done" && !repository?.supersededAt;
   const expected = canSave ? [...listRecords(state, statusRecords)] : [];
@@ -78,9 +79,12 @@ export function findBackupProblems(state: SwarmState, nowMs: number): readonly B
     ...(repository === undefined ? [] : checkUse(repository)),
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
     ...[...listRecords(state, restoreRecords)].flatMap(([name, restore]) =>
-      checkRestore(name, restore, findRecord(state, lineageRecords, currentKey)?.isDrill === true),
+      checkRestore(name, restore, isDrill),
     ),
-    ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
+    // A drill is meant to save nothing.
+    ...expected.flatMap(([name, status]) =>
+      checkStatus(name, status, !isEnabled && !isDrill, nowMs),
+    ),
     ...expected.flatMap(([name]) => checkVerification(state, name)),
     ...(isEnabled ? expected.flatMap(([name, status]) => checkSchedule(name, status)) : []),
   ].map(separateOutput);
@@ -131,22 +135,25 @@ function checkUse({
 function checkStatus(
   name: string,
   { error, isOutdated, isOverdue, isRunning, nextAt, schedule, serviceId }: BackupStatus,
-  isEnabled: boolean,
+  isDisabled: boolean,
   nowMs: number,
 ): readonly BackupProblem[] {
   // A leader that does not support backups never sets `isOverdue`.
   const isLate = isOverdue || (nextAt > 0 && nextAt + overdueMs <= nowMs);
-  if (schedule === "" || (error === "" && !isLate)) return [];
+  // Waiting for the next backup to fail would hide this for as long as the schedule's interval.
+  const isStopped = isDisabled && name !== swarmKey;
+  if (schedule === "" || (error === "" && !isLate && !isStopped)) return [];
+  const outcome = isLate ? "is overdue" : error === "" ? "cannot run" : "has failed";
   const subject = name === swarmKey ? "the swarm" : name;
   const code = isLate ? "backup-overdue" : "backup-failed";
   const what =
     name === swarmKey && isOutdated
       ? "the recovered swarm has not taken the repository over, and saves no backups"
-      : `the backup of ${subject} ${isLate ? "is overdue" : "has failed"}`;
+      : `the backup of ${subject} ${outcome}`;
   const explain = (why: string, advice: Remedy): readonly BackupProblem[] => [
     { code, name, serviceId, what, why, ...advice },
   ];
-  if (!isEnabled)
+  if (isDisabled)
     return explain("backups are not enabled", { remedy: "run 'swarmctl backup enable LOCATION'" });
   if (error !== "")
     return explain(

@@ -136,7 +136,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
       "A service has --stop-after, but a task that started without it may still be running.",
   }),
   row("swarm", detectBackups, {
-    "backup-failed": "A scheduled backup has failed.",
+    "backup-failed": "A scheduled backup has failed, or cannot run because backups are disabled.",
     "backup-damaged": "The backup repository is damaged.",
     "backup-check-failed": "Three checks of the backup repository in a row have failed.",
     "backup-overdue": "A scheduled backup is overdue.",

@@ -88,6 +88,16 @@ test("doctor reports a schedule without a repository, and a missing restore comm
   ]);
 });
 
+test("disabled backups are reported before the next one is due", async () => {
+  const resources = [aStatus("db"), aStatus("@swarm"), aStatus("cache", { schedule: "" })];
+  expect((await doctor(resources)).findings).toEqual([
+    "the backup of db cannot run: backups are not enabled; run 'swarmctl backup enable LOCATION'",
+  ]);
+  const handlers = { ...fakeCluster({ services: [aDatabase()] }), ...listing(resources) };
+  const { stdout } = await runSwarmctl("backup status --format json", { handlers });
+  expect(JSON.parse(stdout)).toMatchObject({ name: "db", state: "disabled", nextAt: "" });
+});
+
 test("doctor fails with a restic that cannot open the repository", async () => {
   expect(await doctor([aRepository], { restic: "old" })).toEqual({
     exitCode: 1,

@@ -82,7 +82,9 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     : check?.damage
       ? "repository damaged"
       : "ok";
-  const objects = listed.map((it) => (it.state === "ok" ? { ...it, state: best } : it));
+  const objects = listed.map((it) =>
+    repository === undefined ? toDisabled(it) : it.state === "ok" ? { ...it, state: best } : it,
+  );
   const loadNotes = async (): Promise<readonly string[]> => {
     const isDrill = (await findRecord(client, lineageRecords, currentKey))?.record.isDrill;
     return [
@@ -96,6 +98,12 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     ];
   };
   return { statuses: objects, location: repository?.record.location, loadNotes };
+}
+
+/** The leader keeps planning backups, but none will run. */
+function toDisabled(status: ListedStatus): ListedStatus {
+  const isHopeful = ["ok", "pending", "waiting"].includes(status.state);
+  return isHopeful ? { ...status, state: "disabled", nextAt: "" } : status;
 }
 
 /** A path in a temporary directory is data only if it is the project's own, or has a role. */
