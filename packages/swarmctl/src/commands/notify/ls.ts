@@ -23,7 +23,19 @@ export const notifyLs: AnyCommand = defineCommand<ListFlags>({
 
 function toTable(receivers: readonly ReceiverStatus[], nowMs: number): Table {
   return {
-    columns: ["Name", "Format", "Timing", "State", "Since", "Open", "Queued", "Dropped", "Error"],
+    columns: [
+      "Name",
+      "Format",
+      "Timing",
+      "State",
+      "Since",
+      "Open",
+      "Queued",
+      "Dropped",
+      "Creator",
+      "Error",
+    ],
+    extra: "Creator",
     rows: receivers.map(({ delay, interval, ...receiver }) => [
       receiver.name,
       receiver.format,
@@ -31,6 +43,7 @@ function toTable(receivers: readonly ReceiverStatus[], nowMs: number): Table {
       receiver.state,
       formatAgo(receiver.since, nowMs),
       ...[receiver.openProblems, receiver.queuedMessages, receiver.droppedMessages].map(String),
+      receiver.createdBy ?? "unknown",
       receiver.error,
     ]),
   };

@@ -1,6 +1,6 @@
 // Adds, lists and removes the receivers of notifications.
 import type { AddReceiverRequest, Duration, ListReceiversResponse } from "@swarmkit/proto/types";
-import { findNameFault } from "@swarmkit/spec/access";
+import { findNameFault, type Provenance } from "@swarmkit/spec/access";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { fromTimestamp, type Millis, toTimestamp } from "../lib/time.ts";
@@ -34,6 +34,7 @@ export function addReceiver(
   request: AddReceiverRequest,
   tx: WriteTransaction,
   { ids, now }: { readonly ids: IdSource; readonly now: Millis },
+  provenance?: Provenance,
 ): Outcome<object> {
   const { delay, deployments, format: word, interval, logLines, name, swarmName, url } = request;
   const fault = findNameFault(name) ?? (swarmName ? findNameFault(swarmName) : undefined);
@@ -73,6 +74,7 @@ export function addReceiver(
   const id = ids();
   putRecord(tx, receiverRecords, name, {
     ...newReceiver,
+    ...provenance,
     id,
     format,
     periodMs,
@@ -122,22 +124,20 @@ export function removeReceiver(
 
 export function listReceivers(_request: object, view: ReadView): Outcome<ListReceiversResponse> {
   const receivers = [...listRecords(view, receiverRecords)].map(
-    ([
-      name,
-      { deployments, dropped, error, format, id, logLines, periodMs, since, state, swarmName },
-    ]) => ({
+    ([name, { createdBy, dropped, format, id, periodMs, since, ...receiver }]) => ({
       name,
       format,
       [format === "heartbeat" ? "interval" : "delay"]: toTimestamp(periodMs),
-      state,
+      state: receiver.state,
       since: toTimestamp(since),
-      error,
+      error: receiver.error,
       openProblems: listRecords(view, openProblemRecords, `${id}/`).size,
       queuedMessages: listRecords(view, notificationRecords, `${id}/`).size,
       droppedMessages: dropped,
-      deployments,
-      swarmName,
-      logLines,
+      deployments: receiver.deployments,
+      swarmName: receiver.swarmName,
+      logLines: receiver.logLines,
+      createdBy: createdBy || undefined,
     }),
   );
   return succeed({ receivers });

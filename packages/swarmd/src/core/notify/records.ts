@@ -1,5 +1,6 @@
 // The stored state of notifications. Each receiver has its own open problems and messages, so it never hears that a
 // problem has closed without having heard of it. Times are Unix milliseconds.
+import { noProvenance, type Provenance } from "@swarmkit/spec/access";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import type { Problem } from "@swarmkit/spec/problems";
 import { defineRecordKind, json, type RecordKind, selectLike } from "@swarmkit/spec/records";
@@ -10,7 +11,7 @@ export const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"] as
 export type Format = (typeof formats)[number];
 
 /** Keyed by name. The URL is in the internal secret `urlSecretOf(id)`. */
-export interface ReceiverRecord {
+export interface ReceiverRecord extends Required<Provenance> {
   /** Tells the receiver from an earlier one with the same name. */
   readonly id: string;
   readonly format: Format;
@@ -28,6 +29,7 @@ export interface ReceiverRecord {
 }
 
 export const newReceiver: ReceiverRecord = {
+  ...noProvenance,
   id: "",
   format: "json",
   periodMs: 30_000,

@@ -299,7 +299,7 @@ export const rpcTable: RpcTable = {
     problems.list(caller.principal),
   ),
   AddReceiver: onLeader("create", "receiver", ({ notify }, request, { caller }) =>
-    notify.add(request, authorOf(caller.principal)),
+    notify.add(request, caller.principal),
   ),
   ListReceivers: inView("read", "receiver", listReceivers),
   RemoveReceiver: inTransaction("delete", "receiver", removeReceiver),

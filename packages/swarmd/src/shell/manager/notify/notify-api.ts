@@ -2,10 +2,14 @@
 import type { AddReceiverRequest } from "@swarmkit/proto/types";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { IdSource } from "../../../core/lib/ids.ts";
+import { authorOf } from "../../../core/model/author.ts";
+import type { Principal } from "../../../core/model/principal.ts";
 import type { Delivery, DeliveryResult } from "../../../core/notify/courier.ts";
 import { addReceiver, findReceiver, recordAcceptedSample } from "../../../core/notify/receivers.ts";
 import { type Notice, urlSecretOf } from "../../../core/notify/records.ts";
 import { readInternalSecret } from "../../../core/records/internal-secrets.ts";
+import type { WriteTransaction } from "../../../core/store/types.ts";
+import { provenanceOf } from "../../../core/users/issued.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -28,7 +32,7 @@ export class NotifyApi {
     this.#options = options;
   }
 
-  async add(request: AddReceiverRequest, author: string): Promise<object> {
+  async add(request: AddReceiverRequest, principal: Principal): Promise<object> {
     const { ids, store } = this.#options;
     const { format, url } = request;
     // The parser would silently join several lines.
@@ -45,9 +49,9 @@ export class NotifyApi {
       );
     if (format === "alertmanager" && target.pathname === "/") target.pathname = "/api/v2/alerts";
     const complete = { ...request, url: target.href };
-    return unwrap(
-      await store.write((tx) => addReceiver(complete, tx, { ids, now: Date.now() }), author),
-    );
+    const add = (tx: WriteTransaction) =>
+      addReceiver(complete, tx, { ids, now: Date.now() }, provenanceOf(tx, principal));
+    return unwrap(await store.write(add, authorOf(principal)));
   }
 
   async test(name: string, signal: AbortSignal): Promise<object> {
