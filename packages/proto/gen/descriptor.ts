@@ -1608,7 +1608,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 id_token string
 2 link_token string
 3 rule string
-4 code LoginCode`,
+4 code LoginCode
+5 access_token string oneof=_access_token`,
   LoginResponse: `swarmkit.extension.v1.LoginResponse
 1 providers LoginProvider repeated
 2 audience string
@@ -2070,7 +2071,8 @@ export const messages: Readonly<Record<string, string>> = {
 10 dropped_messages uint32
 11 deployments bool
 12 swarm_name string
-13 log_lines bool`,
+13 log_lines bool
+14 created_by string oneof=_created_by`,
   RecoveryKit: `swarmkit.extension.v1.RecoveryKit
 1 variables string map`,
   RecreateServicesRequest: `swarmkit.extension.v1.RecreateServicesRequest

@@ -3193,6 +3193,12 @@ export interface LoginRequest extends Message {
   readonly rule: string;
   /** For a provider with has_client_secret. The leader exchanges it for an ID token, which must have the same nonce. */
   readonly code?: LoginCode | undefined;
+  /**
+   * For people: the access token that came with id_token, whose at_hash claim must match it. The leader uses it only to
+   * ask the provider's UserInfo endpoint for claims that a rule needs and the ID token lacks.
+   * At most one of `_access_token` is set.
+   */
+  readonly accessToken?: string | undefined;
 }
 
 /** Either how to log in, or the result of a login. */
@@ -4167,6 +4173,11 @@ export interface ReceiverStatus extends Message {
   readonly deployments: boolean;
   readonly swarmName: string;
   readonly logLines: boolean;
+  /**
+   * The user who added the receiver. Unset if that was not recorded.
+   * At most one of `_created_by` is set.
+   */
+  readonly createdBy?: string | undefined;
 }
 
 /** Everything that is needed to read the repository. */

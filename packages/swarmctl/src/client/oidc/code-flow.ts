@@ -5,8 +5,8 @@ import { isSameIssuer } from "@swarmkit/spec/access";
 import * as oidc from "openid-client";
 import { checkSecure, type Environment, send } from "./send.ts";
 
-/** An ID token, or a code if only the leader has the client's secret. */
-export type LoginProof = Partial<Pick<LoginRequest, "code" | "idToken">>;
+/** The provider's tokens, or a code if only the leader has the client's secret. */
+export type LoginProof = Partial<Pick<LoginRequest, "accessToken" | "code" | "idToken">>;
 
 export interface CodeFlowOptions {
   readonly provider: LoginProvider;
@@ -73,7 +73,7 @@ export async function beginCodeFlow({
         idTokenExpected: true,
       };
       const tokens = await oidc.authorizationCodeGrant(config, redirect, checks).catch(rethrow);
-      return { idToken: tokens.id_token ?? "" };
+      return { idToken: tokens.id_token ?? "", accessToken: tokens.access_token };
     },
   };
 }

@@ -12,6 +12,36 @@ export function matches(rule: LoginRule, claims: Claims): boolean {
   return Object.keys(rule.claims).length > 0 && listUnmatched(rule, claims).length === 0;
 }
 
+/** Returns the claims that a rule needs and the token lacks, unless another claim already rules a match out. */
+export function listLacking(rule: LoginRule, claims: Claims): readonly string[] {
+  const isLacking = (name: string): boolean =>
+    listValues(claims, name).length === 0 ||
+    (name === "email" && claims["email_verified"] === undefined);
+  const unmatched = listUnmatched(rule, claims);
+  return unmatched.every(isLacking) ? unmatched : [];
+}
+
+/** Takes the lacking claims from a UserInfo response. Returns undefined if that is about someone else. */
+export function addUserInfo(
+  claims: Claims,
+  info: Claims,
+  lacking: readonly string[],
+): Claims | undefined {
+  // OpenID Connect Core, section 5.3.2.
+  if (typeof info["sub"] !== "string" || info["sub"] !== claims["sub"]) return undefined;
+  const found = lacking
+    .filter((name) => name !== "email" && name !== "email_verified")
+    .map((name) => [name, listValues(info, name)] as const)
+    .filter(([, values]) => values.length > 0);
+  // The flag is about the address that it came with.
+  const { email, email_verified } = info;
+  const takesEmail =
+    lacking.some((name) => name === "email" || name === "email_verified") &&
+    email !== undefined &&
+    (claims["email"] ?? email) === email;
+  return { ...claims, ...Object.fromEntries(found), ...(takesEmail && { email, email_verified }) };
+}
+
 /** Returns a clause that names claims, but no rule and no value of a rule. */
 export function explainMismatch(rules: readonly LoginRule[], claims: Claims): string {
   const reasons = new Set(rules.flatMap((rule) => explainRule(rule, claims)));

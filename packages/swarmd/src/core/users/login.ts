@@ -25,6 +25,7 @@ import {
   type Claims,
   explainMismatch,
   isEmailVerified,
+  listLacking,
   matches,
   showClaims,
   textOf,
@@ -49,6 +50,8 @@ export interface TokenLogin {
   readonly rule: string;
   /** Returns a SHA-256 digest in hexadecimal. */
   readonly digest: (text: string) => string;
+  /** Why the claims that the token lacks could not be read from UserInfo. */
+  readonly userInfoFailure?: string;
 }
 
 const lifetimesMs = { person: 12 * hourMs, pipeline: hourMs };
@@ -103,6 +106,14 @@ export function admitCode(view: ReadView, login: LoginCode): Outcome<string> {
   return isValid
     ? succeed(secret)
     : deny("the code, its PKCE verifier or its redirect URI is invalid; log in again");
+}
+
+/** Returns the claims to request from UserInfo. There are none unless the token was issued for this swarm and key. */
+export function listWantedClaims(view: ReadView, login: TokenLogin): readonly string[] {
+  const rules = listAddressed(view, login).filter(
+    (rule) => rule.kind === "people" && isRequested(rule, login),
+  );
+  return [...new Set(rules.flatMap((rule) => listLacking(rule, login.claims)))];
 }
 
 export function logInWithToken(
@@ -161,12 +172,9 @@ function chooseRules(
   login: TokenLogin,
   view: ReadView,
 ): Outcome<readonly [LoginRule, ...LoginRule[]]> {
-  const { claims, keyId } = login;
+  const { claims, keyId, userInfoFailure } = login;
   const audience = audienceOf(view);
-  const addressed = readRules(view).filter(
-    (rule) =>
-      isSameIssuer(rule.issuer, textOf(claims["iss"])) && isAddressed(rule, login, audience),
-  );
+  const addressed = listAddressed(view, login);
   if (addressed.length === 0) {
     const binding = bindToKey(audience, keyId);
     const given = JSON.stringify(claims["aud"] ?? "").slice(0, 200);
@@ -177,15 +185,27 @@ function chooseRules(
   }
   const strength = ({ grant }: LoginRule): number => roles.indexOf(grant?.role as Role);
   const [rule, ...others] = addressed
-    .filter((it) => [it.name, ""].includes(login.rule.toLowerCase()) && matches(it, claims))
+    .filter((it) => isRequested(it, login) && matches(it, claims))
     .sort((a, b) => strength(b) - strength(a));
   const isDeployer = ({ grant }: LoginRule): boolean => grant?.role === "deployer";
   if (rule !== undefined)
     return succeed([rule, ...(isDeployer(rule) ? others.filter(isDeployer) : [])]);
   const which =
     login.rule === "" ? "no login rule matches" : "the requested login rule does not match";
+  const failure = userInfoFailure ? ` (UserInfo was not used: ${userInfoFailure})` : "";
   return deny(
-    `${which} the token${explainMismatch(addressed, claims)}; ask an administrator to add one with 'swarmctl login-rule add'. The token's claims: ${showClaims(claims)}`,
+    `${which} the token${explainMismatch(addressed, claims)}${failure}; ask an administrator to add one with 'swarmctl login-rule add'. The token's claims: ${showClaims(claims)}`,
+  );
+}
+
+function isRequested({ name }: LoginRule, login: TokenLogin): boolean {
+  return [name, ""].includes(login.rule.toLowerCase());
+}
+
+function listAddressed(view: ReadView, login: TokenLogin): readonly LoginRule[] {
+  const [audience, issuer] = [audienceOf(view), textOf(login.claims["iss"])];
+  return readRules(view).filter(
+    (rule) => isSameIssuer(rule.issuer, issuer) && isAddressed(rule, login, audience),
   );
 }
 

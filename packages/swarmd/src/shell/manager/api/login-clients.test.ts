@@ -1,10 +1,10 @@
 // Client secrets, code exchanges and issuer checks, with an issuer that is a real HTTP server.
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { text } from "node:stream/consumers";
 import { getCodec } from "@swarmkit/proto";
 import type { LoginCode, LoginRule } from "@swarmkit/proto/types";
 import { readFindings } from "@swarmkit/spec/admission";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { authenticate } from "../../../core/access/authenticate.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { describeLogins } from "../../../core/users/login.ts";
@@ -78,6 +78,7 @@ function serveTokens(respond: () => Promise<object> | object, methods?: readonly
     issuer: issuer.url,
     jwks_uri: `${issuer.url}/keys`,
     token_endpoint: `${issuer.url}/token`,
+    userinfo_endpoint: `${issuer.url}/userinfo`,
     token_endpoint_auth_methods_supported: methods,
   };
   issuer.overrides.set(discovery, (response) => response.end(JSON.stringify(document)));
@@ -223,4 +224,69 @@ test("a new issuer is refused only if its document names another one", async () 
     /names the issuer "https:..other/,
   );
   expect(readRules(control.store.view())[0]?.issuer).toBe(`${issuer.url}/later`);
+});
+
+describe("a token that lacks a claim of a rule", () => {
+  const ops = { sub: "1", groups: ["ops"] };
+  const email = "ann@example.test";
+  const atHash = createHash("sha256").update("access").digest().subarray(0, 16);
+
+  /** Returns the role or the refusal, and the credentials of each request to UserInfo. */
+  async function logIn(rule: LoginRule["claims"], token: object, info?: object, sent?: string) {
+    const key = newKey();
+    const idToken = await issuer.sign({ ...person(key), ...token });
+    serveTokens(() => ({ id_token: idToken, access_token: "access" }));
+    const asked: unknown[] = [];
+    issuer.overrides.set("/userinfo", (response) => {
+      asked.push(response.req.headers.authorization);
+      response.writeHead(info ? 200 : 503).end(JSON.stringify(info));
+    });
+    const grant = getCodec("UserGrant").create({ role: "admin" });
+    await changeRule({ claims: rule, grant }, sent === undefined ? "s3cret" : "");
+    const principal = authenticate(control.store.view(), key, testEpoch);
+    const call = { ...root, caller: { ...localCaller, principal } };
+    const login =
+      sent === undefined
+        ? sendCode(key)
+        : api.login({ idToken, accessToken: sent, linkToken: "", rule: "", code: undefined }, call);
+    const result = await login.then(({ user }) => user?.grant?.role, String);
+    return { result, asked };
+  }
+
+  test.each<[LoginRule["claims"], object, object | undefined, RegExp, number]>([
+    [{ groups: "ops" }, {}, ops, /^admin$/, 1],
+    [{ "a.b": "c" }, { a: {} }, { sub: "1", a: { b: ["c"] } }, /^admin$/, 1],
+    [{ groups: "ops" }, {}, { ...ops, sub: "2" }, /another subject/, 1],
+    [{ groups: "ops" }, {}, { groups: ["ops"] }, /another subject/, 1],
+    [{ groups: "ops" }, {}, undefined, /groups is missing.*HTTP status 503/, 1],
+    [{ groups: "ops" }, { groups: ["ops"] }, ops, /^admin$/, 0],
+    [{ groups: "ops" }, { groups: ["staff"] }, ops, /required value/, 0],
+    [{ groups: "ops", hd: "a" }, { hd: "b" }, { ...ops, hd: "a" }, /no login rule/, 0],
+    [{ groups: "ops" }, { nonce: "other" }, ops, /not issued for this swarm/, 0],
+    [{ email }, { email }, { sub: "1", email, email_verified: true }, /^admin$/, 1],
+    [{ email }, { email }, { sub: "1", email: "b@c", email_verified: true }, /not verified/, 1],
+    [{ email }, { email_verified: true }, { sub: "1", email }, /not verified/, 1],
+    [{ email }, { email, email_verified: false }, ops, /not verified/, 0],
+  ])("rule %j, token %j, UserInfo %j", async (rule, token, info, expected, requests) => {
+    expect(await logIn(rule, token, info)).toEqual({
+      result: expect.stringMatching(expected),
+      asked: Array(requests).fill("Bearer access"),
+    });
+  });
+
+  test.each([
+    [{ at_hash: atHash.toString("base64url") }, "access", /^admin$/],
+    [{ at_hash: atHash.toString("base64url") }, "of-another-client", /at_hash/],
+    [{}, "access", /at_hash/],
+    [{}, "", /no valid access token/],
+  ])("a public client with %j and the access token %j", async (token, sent, expected) => {
+    const { asked, result } = await logIn({ groups: "ops" }, token, ops, sent);
+    expect(result).toMatch(expected);
+    expect(asked).toHaveLength(result === "admin" ? 1 : 0);
+  });
+
+  test("another rule still matches while UserInfo is down", async () => {
+    await addRule("everyone", issuer.url);
+    expect((await logIn({ groups: "ops" }, {})).result).toBe("viewer");
+  });
 });

@@ -16,6 +16,7 @@ import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
+import { addUserInfo, type Claims, textOf } from "../../../core/users/claims.ts";
 import { judgeIssuer, planIssuerCheck } from "../../../core/users/issuer-check.ts";
 import type { UserContext } from "../../../core/users/keys.ts";
 import { createLink, useLink } from "../../../core/users/links.ts";
@@ -23,7 +24,9 @@ import {
   admitCode,
   certificatesOf,
   describeLogins,
+  listWantedClaims,
   logInWithToken,
+  type TokenLogin,
 } from "../../../core/users/login.ts";
 import { LoginLimiter } from "../../../core/users/login-limiter.ts";
 import { readRules } from "../../../core/users/login-rules.ts";
@@ -50,6 +53,17 @@ type Handler<Request, Store, Response> = (
 
 function digest(text: string): string {
   return createHash("sha256").update(text).digest("hex");
+}
+
+/** A failure does not refuse the login, because the token alone may match another rule. */
+function withUserInfo(
+  login: TokenLogin,
+  info: Outcome<Claims>,
+  wanted: readonly string[],
+): TokenLogin {
+  const claims = info.ok ? addUserInfo(login.claims, info.value, wanted) : undefined;
+  if (claims !== undefined) return { ...login, claims };
+  return { ...login, userInfoFailure: info.ok ? "it describes another subject" : info.message };
 }
 
 export class UserApi {
@@ -142,7 +156,7 @@ export class UserApi {
     );
     const verifier = await this.#verifier;
     const findCertificates = (issuer: string): string | undefined => certificatesOf(rules, issuer);
-    let token = idToken;
+    let tokens = { idToken, accessToken: request.accessToken ?? "" };
     if (code !== undefined) {
       const secret = unwrap(admitCode(view, code));
       const end = this.#limiter.beginExchange(call.caller.address);
@@ -152,10 +166,16 @@ export class UserApi {
           "too many logins from this address are in progress; try again",
         );
       const ca = findCertificates(code.issuer) ?? "";
-      token = unwrap(await verifier.exchange(code, secret, ca).finally(end));
+      tokens = unwrap(await verifier.exchange(code, secret, ca).finally(end));
     }
-    const claims = unwrap(await verifier.verify(token, findCertificates));
-    return await this.write(logInWithToken, { claims, keyId, rule, digest }, call);
+    const claims = unwrap(await verifier.verify(tokens.idToken, findCertificates));
+    const login = { claims, keyId, rule, digest };
+    const wanted = listWantedClaims(view, login);
+    if (wanted.length === 0) return await this.write(logInWithToken, login, call);
+    const access = { accessToken: tokens.accessToken, isFromCaller: code === undefined };
+    const ca = findCertificates(textOf(claims["iss"])) ?? "";
+    const info = await verifier.readUserInfo(claims, access, ca);
+    return await this.write(logInWithToken, withUserInfo(login, info, wanted), call);
   }
 
   #contextOf({ caller }: Call): UserContext {

@@ -5,7 +5,7 @@ import type { LoginCode } from "@swarmkit/proto/types";
 import { isSecureUrl } from "@swarmkit/spec/access";
 import { formatFinding } from "@swarmkit/spec/text";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
-import type { Claims } from "../../../core/users/claims.ts";
+import { type Claims, textOf } from "../../../core/users/claims.ts";
 import type { IssuerFailure } from "../../../core/users/issuer-check.ts";
 import { describeFailure } from "../../base/http-request.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -17,8 +17,15 @@ export interface IssuerRoute {
   readonly environment: Environment;
 }
 
-interface Post {
-  readonly body: string;
+export interface Tokens {
+  readonly idToken: string;
+  /** Empty if there is none. */
+  readonly accessToken: string;
+}
+
+interface Request {
+  /** Makes the request a POST. */
+  readonly body?: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
@@ -41,12 +48,12 @@ export function endpointOf(configuration: Claims, name: string): string {
   return url;
 }
 
-export async function requestIdToken(
+export async function requestTokens(
   configuration: Claims,
   { clientId, code, codeVerifier, issuer, redirectUri }: LoginCode,
   secret: string,
   route: IssuerRoute,
-): Promise<Outcome<string>> {
+): Promise<Outcome<Tokens>> {
   const methods = [configuration["token_endpoint_auth_methods_supported"]].flat();
   const isBasic =
     methods.includes("client_secret_basic") || !methods.includes("client_secret_post");
@@ -64,8 +71,8 @@ export async function requestIdToken(
   }).toString();
   try {
     const url = endpointOf(configuration, "token_endpoint");
-    const { error, id_token: token } = await getJson(url, route, { body, headers });
-    if (typeof token === "string") return succeed(token);
+    const { access_token, error, id_token: idToken } = await getJson(url, route, { body, headers });
+    if (typeof idToken === "string") return succeed({ idToken, accessToken: textOf(access_token) });
     const why = errorCodes.find((it) => it === error) ?? "no ID token";
     const remedy =
       why === "invalid_grant"
@@ -74,6 +81,23 @@ export async function requestIdToken(
     return refuse("permission-denied", `${issuer} returned ${why} for the code; ${remedy}`);
   } catch (error) {
     return explainFailure(`exchange the code at ${issuer}`, error);
+  }
+}
+
+/** A refusal's message is a clause without a remedy. */
+export async function requestUserInfo(
+  configuration: Claims,
+  accessToken: string,
+  route: IssuerRoute,
+): Promise<Outcome<Claims>> {
+  if (configuration["userinfo_endpoint"] === undefined)
+    return refuse("failed-precondition", "the provider has no such endpoint");
+  try {
+    const headers = { authorization: `Bearer ${accessToken}` };
+    const url = endpointOf(configuration, "userinfo_endpoint");
+    return succeed(await getJson(url, route, { headers }));
+  } catch (error) {
+    return refuse("failed-precondition", describeIssuerFailure("read it", error).reason);
   }
 }
 
@@ -94,23 +118,24 @@ export function describeIssuerFailure(action: string, error: unknown): IssuerFai
 export async function getJson(
   url: string,
   { ca, environment }: IssuerRoute,
-  post?: Post,
+  request?: Request,
 ): Promise<Claims> {
+  const isPost = request?.body !== undefined;
   if (!isSecureUrl(url)) throw new Error("it names an endpoint that does not use HTTPS");
   const target = new URL(url);
   const signal = AbortSignal.timeout(timeoutMs);
   try {
     const response = await sendRequest(target, {
-      method: post ? "POST" : "GET",
-      headers: { accept: "application/json", ...post?.headers },
-      body: post?.body,
+      method: isPost ? "POST" : "GET",
+      headers: { accept: "application/json", ...request?.headers },
+      body: request?.body,
       ca,
       allowsHttp: true,
       proxy: findProxy(environment, target),
       signal,
     });
     const body = await readBody(response, responseBytesMax);
-    if (!(post ? [200, 400, 401] : [200]).includes(response.statusCode ?? 0))
+    if (!(isPost ? [200, 400, 401] : [200]).includes(response.statusCode ?? 0))
       throw new Error(`HTTP status ${response.statusCode}`);
     return { ...JSON.parse(body.toString()) };
   } catch (error) {

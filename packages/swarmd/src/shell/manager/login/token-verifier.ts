@@ -1,6 +1,7 @@
 // Exchanges codes for ID tokens, and verifies their signature, issuer and times. The audience and the key binding depend
 // on the rule, so `core/users/login.ts` checks them. This module is loaded on first use.
 
+import { createHash } from "node:crypto";
 import type { LoginCode } from "@swarmkit/proto/types";
 import { isSameIssuer } from "@swarmkit/spec/access";
 import {
@@ -14,14 +15,17 @@ import {
 import { setNewest } from "../../../core/lib/keyed.ts";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { Claims } from "../../../core/users/claims.ts";
+import { type Claims, textOf } from "../../../core/users/claims.ts";
 import type { Environment } from "../gateway/outbound-proxy.ts";
 import {
   discover,
   endpointOf,
   explainFailure,
   getJson,
-  requestIdToken,
+  type IssuerRoute,
+  requestTokens,
+  requestUserInfo,
+  type Tokens,
 } from "./issuer-requests.ts";
 
 /** Asymmetric only: with HS256, a public key or a client ID could serve as the secret. */
@@ -110,15 +114,43 @@ export class TokenVerifier {
   }
 
   /** Returns an ID token that has not been verified. A rule must name the code's issuer. */
-  async exchange(code: LoginCode, secret: string, ca: string): Promise<Outcome<string>> {
+  exchange(code: LoginCode, secret: string, ca: string): Promise<Outcome<Tokens>> {
+    return this.#ask(code.issuer, ca, (configuration, route) =>
+      requestTokens(configuration, code, secret, route),
+    );
+  }
+
+  /** `claims` must be verified. `isFromCaller` is false if the leader has received the access token from the issuer. */
+  async readUserInfo(
+    claims: Claims,
+    { accessToken, isFromCaller }: { readonly accessToken: string; readonly isFromCaller: boolean },
+    ca: string,
+  ): Promise<Outcome<Claims>> {
+    if (accessToken.length > tokenLengthMax || !/^[!-~]+$/.test(accessToken))
+      return refuse("permission-denied", "the login has no valid access token");
+    // With the token of another client, the same person could get claims that this client's settings do not give.
+    if (isFromCaller && !hasHash(accessToken, textOf(claims["at_hash"])))
+      return refuse(
+        "permission-denied",
+        "the token's at_hash is missing or wrong, and the rule has no client secret",
+      );
+    return await this.#ask(textOf(claims["iss"]), ca, (configuration, route) =>
+      requestUserInfo(configuration, accessToken, route),
+    );
+  }
+
+  async #ask<T>(
+    issuer: string,
+    ca: string,
+    send: (configuration: Claims, route: IssuerRoute) => Promise<Outcome<T>>,
+  ): Promise<Outcome<T>> {
     if (this.#exchanges >= exchangesMax)
       return refuse("resource-exhausted", "too many logins are in progress; try again in a minute");
     this.#exchanges += 1;
     try {
-      const metadata = await this.#getMetadata(code.issuer, ca, keysAgeMsMax);
+      const metadata = await this.#getMetadata(issuer, ca, keysAgeMsMax);
       if (!metadata.ok) return metadata;
-      const route = { ca, environment: this.#environment };
-      return await requestIdToken(metadata.value.configuration, code, secret, route);
+      return await send(metadata.value.configuration, { ca, environment: this.#environment });
     } finally {
       this.#exchanges -= 1;
     }
@@ -151,6 +183,14 @@ export class TokenVerifier {
       return explainFailure(`get the keys of ${issuer}`, error);
     }
   }
+}
+
+/** An `at_hash` is the left half of a digest, whose function depends on the signature's algorithm. */
+function hasHash(accessToken: string, hash: string): boolean {
+  return ["sha256", "sha384", "sha512"].some((algorithm) => {
+    const digest = createHash(algorithm).update(accessToken).digest();
+    return digest.subarray(0, digest.length / 2).toString("base64url") === hash;
+  });
 }
 
 function deny(why: string): Outcome<never> {
