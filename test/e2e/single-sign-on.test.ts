@@ -24,7 +24,8 @@ import { logInAt } from "../lib/swarm/browser-login.ts";
 import { UserSwarm } from "../lib/swarm/user-swarm.ts";
 import { openPage, startWeb } from "../lib/swarm/web-page.ts";
 
-interface Row extends Required<Omit<ProviderProfile, "client">> {
+interface Row extends Required<Omit<ProviderProfile, "client" | "isThin">> {
+  readonly isThin?: boolean;
   readonly hasSecret: boolean;
   /** The value of `--redirect`. Only without a port does the provider accept any. */
   readonly redirect?: string;
@@ -65,12 +66,13 @@ const rows: Readonly<Record<string, Row>> = {
     reason: "the claim groups, which has too many values (overage)",
   },
   Okta: {
-    path: "/oauth2/default",
+    path: "",
     hasSecret: true,
     redirect: "localhost:PORT",
-    flags: "--claim groups=ops",
-    // A thin token, with a claim that is always included.
-    scopes: { openid: ["sub", "groups"], email: ["email"], profile: ["preferred_username"] },
+    flags: "--scope groups --claim groups=ops",
+    // The org authorization server, whose ID tokens have no groups.
+    isThin: true,
+    scopes: { openid: ["sub", "preferred_username"], email: ["email"], groups: ["groups"] },
     accounts: { alice: { preferred_username: verified.email, groups: ["ops"] }, bob: {} },
     reason: "the claim groups is missing",
   },

@@ -21,6 +21,8 @@ export interface ProviderProfile {
   readonly client?: Partial<ClientMetadata>;
   /** The names of the claims that each scope adds to the ID token. */
   readonly scopes?: Record<string, string[]>;
+  /** Only UserInfo has the claims of scopes other than `openid`. */
+  readonly isThin?: boolean;
   readonly accounts?: Readonly<Record<AccountName, object>>;
 }
 
@@ -54,7 +56,7 @@ export class OidcProvider {
         },
       ],
       claims: profile.scopes ?? { email: ["email", "email_verified"], profile: ["groups"] },
-      conformIdTokenClaims: false,
+      conformIdTokenClaims: profile.isThin === true,
       cookies: { keys: ["test"] },
       features: { devInteractions: { enabled: false } },
       findAccount: (_, sub) => ({
