@@ -40,6 +40,8 @@ const below = [
   spec,
 ];
 
+const commonFeatures = ["backups", "control", "notify", "users"].map((name) => `${core}/${name}`);
+
 function component(name: string, ...more: readonly string[]): Layer {
   return {
     path: `${core}/${name}`,
@@ -176,13 +178,9 @@ export const layers: readonly Layer[] = [
   ),
   // Removes nodes as the Control API does, and predicts drains.
   component("node-groups", `${core}/control`, `${core}/orchestrator`, `${core}/plan`),
-  // Collects what each feature does to its records when the store goes back in time.
-  component(
-    "restore",
-    ...["backups", "control", "node-groups", "notify", "orchestrator", "users"].map(
-      (name) => `${core}/${name}`,
-    ),
-  ),
+  // These collect what each feature does when the store goes back in time, and when a person leaves.
+  component("restore", ...commonFeatures, `${core}/node-groups`, `${core}/orchestrator`),
+  component("offboarding", ...commonFeatures, `${core}/access`),
   component("replica", "@swarmkit/raft"),
   // The Watch API returns the same objects as the Control API, in the same format.
   component("watch", `${core}/control`, `${core}/replica`),

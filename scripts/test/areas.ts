@@ -141,10 +141,12 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   logins: area(
     "ci-workflows single-sign-on user-roles users-login",
-    core("access users"),
+    core("access offboarding users"),
     shell("manager/login"),
     spec("access"),
-    swarmctl("client/oidc commands/login commands/login-rule commands/user ui/session/team"),
+    swarmctl(
+      "client/oidc commands/login commands/login-rule commands/user operations/users ui/session/team",
+    ),
   ),
   client: area(
     "bsdtar exit-codes input-limits shell-completion swarmctl-* users-listener*",

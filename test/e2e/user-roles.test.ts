@@ -43,6 +43,7 @@ const forAdmins = [
     CancelMove ChooseCopy ClearMoves LeaseCopy MoveTask ReleaseCopy RenewCopyLease
     CheckRecovery PlanRecreation RecreateServices RevertCopy
     CreateJoinToken ListJoinTokens RevokeJoinToken
+    OffboardUser PlanOffboarding
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
     RemoveCertificate RemoveExtension RemoveLoginRule RemoveNode RemoveVolume RenewCertificate RestoreBackup

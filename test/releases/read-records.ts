@@ -143,6 +143,7 @@ async function readBackupRecords(
     barredImages: await read(barredRecords),
     imageWatch: await read(watchRecords),
     registryLimit: await read(limitRecords),
+    offboarding: await read(access.offboardingRecords),
     recovery: await read(backups.recoveryRecords),
     restore: await read(backups.restoreRecords),
   };

@@ -35,6 +35,7 @@ const unreleasedKinds: readonly string[] = [
   resourceKinds.identity,
   resourceKinds.imageWatch,
   resourceKinds.lostHistory,
+  resourceKinds.offboarding,
   resourceKinds.pathSurvey,
   resourceKinds.registryLimit,
   resourceKinds.unmounted,

@@ -7,7 +7,11 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type ListEventsResponse, type Method, services } from "../../packages/proto/src/index.ts";
 import { createRecord } from "../../packages/proto/src/records.ts";
-import { keyRecords } from "../../packages/spec/src/access/index.ts";
+import {
+  keyRecords,
+  newOffboarding,
+  offboardingRecords,
+} from "../../packages/spec/src/access/index.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
 import {
@@ -72,6 +76,8 @@ export async function writeRecords(release: RunningRelease): Promise<void> {
   const token = { role: "worker", ttl: { seconds: 3600 }, uses: 2, labels: { zone: "a" } };
   await ask(release.control, services.ExpiringTokens.CreateJoinToken, token);
   await writeUsers(release);
+  const removal = { ...newOffboarding, name: "gone", kept: ["a", "b"], isFinished: true };
+  await createRecord(toClient(release.control), offboardingRecords, "gone", removal);
   await writeNotifications(release);
 }
 

@@ -1801,6 +1801,30 @@ export const messages: Readonly<Record<string, string>> = {
   ObjectCount: `swarmkit.extension.v1.ObjectCount
 1 kind string
 2 count uint64`,
+  Offboarding: `swarmkit.extension.v1.Offboarding
+1 name string
+2 was_admin bool
+3 has_begun bool
+4 items OffboardingItem repeated
+5 item_count uint32
+6 steps OffboardingStep repeated
+7 advice OffboardingAdvice repeated`,
+  OffboardingAdvice: `swarmkit.extension.v1.OffboardingAdvice
+1 text string
+2 commands string repeated`,
+  OffboardingItem: `swarmkit.extension.v1.OffboardingItem
+1 item IssuedItem
+2 is_kept bool`,
+  OffboardingRequest: `swarmkit.extension.v1.OffboardingRequest
+1 name string
+2 keep string repeated
+3 was_admin bool`,
+  OffboardingStep: `swarmkit.extension.v1.OffboardingStep
+1 kind string
+2 state string
+3 summary string
+4 detail string
+5 commands string repeated`,
   OneOffProcess: `swarmkit.extension.v1.OneOffProcess
 1 entrypoint string repeated
 2 args string repeated

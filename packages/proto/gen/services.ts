@@ -665,6 +665,13 @@ export interface Services {
     readonly ListUsers: Method<"ListUsersRequest", "ListUsersResponse", false, false>;
     /** Removes a user and revokes its keys, or revokes one key. */
     readonly RevokeUser: Method<"RevokeUserRequest", "RevokeUserResponse", false, false>;
+    /** Shows the steps of a person's removal and their states, without changing anything. */
+    readonly PlanOffboarding: Method<"OffboardingRequest", "Offboarding", false, false>;
+    /**
+     * Begins or continues a person's removal, and is idempotent. Call it after each step, until no step is due or running.
+     * Returns FAILED_PRECONDITION if the caller's own access depends on the person.
+     */
+    readonly OffboardUser: Method<"OffboardingRequest", "Offboarding", false, false>;
     /** Describes the caller. Every valid key may call it. */
     readonly WhoAmI: Method<"WhoAmIRequest", "UserResponse", false, false>;
     /**
@@ -883,6 +890,8 @@ export interface Rpcs {
   readonly AddUserKey: Services["Users"]["AddUserKey"];
   readonly ListUsers: Services["Users"]["ListUsers"];
   readonly RevokeUser: Services["Users"]["RevokeUser"];
+  readonly PlanOffboarding: Services["Users"]["PlanOffboarding"];
+  readonly OffboardUser: Services["Users"]["OffboardUser"];
   readonly WhoAmI: Services["Users"]["WhoAmI"];
   readonly AddLoginRule: Services["Users"]["AddLoginRule"];
   readonly UpdateLoginRule: Services["Users"]["UpdateLoginRule"];
@@ -2977,6 +2986,30 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Users/RevokeUser",
       request: "RevokeUserRequest",
       response: "RevokeUserResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    PlanOffboarding: {
+      path: "/swarmkit.extension.v1.Users/PlanOffboarding",
+      request: "OffboardingRequest",
+      response: "Offboarding",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    OffboardUser: {
+      path: "/swarmkit.extension.v1.Users/OffboardUser",
+      request: "OffboardingRequest",
+      response: "Offboarding",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -2534,7 +2534,7 @@ export interface IssuedAccess extends Message {
 
 /** One way into the swarm. */
 export interface IssuedItem extends Message {
-  /** "user", "key", "login rule" or "join token". */
+  /** "user", "key", "login rule" or "join token". In an Offboarding, also "receiver". */
   readonly kind: string;
   /** The name of the user or rule, the user of the key, or the role of the token. */
   readonly name: string;
@@ -3598,6 +3598,59 @@ export interface ObjectCount extends Message {
   /** The name that `swarmctl` uses, such as "node" or "service". */
   readonly kind: string;
   readonly count: number;
+}
+
+/** The state of a person's removal. It has succeeded when every step is done. */
+export interface Offboarding extends Message {
+  /** The full name. */
+  readonly name: string;
+  readonly wasAdmin: boolean;
+  readonly hasBegun: boolean;
+  /** The first items that the person has issued and that are still valid, and the number of all of them. */
+  readonly items: readonly OffboardingItem[];
+  readonly itemCount: number;
+  /** In order. */
+  readonly steps: readonly OffboardingStep[];
+  readonly advice: readonly OffboardingAdvice[];
+}
+
+/** Something that only a person can replace or review, and that the leader cannot check. */
+export interface OffboardingAdvice extends Message {
+  readonly text: string;
+  /** Words in capitals are placeholders. */
+  readonly commands: readonly string[];
+}
+
+/** Issued access, which the removal revokes unless it is kept. */
+export interface OffboardingItem extends Message {
+  readonly item?: IssuedItem | undefined;
+  readonly isKept: boolean;
+}
+
+/** Identifies the person to remove. The swarm remembers the choices, so later calls need only the name. */
+export interface OffboardingRequest extends Message {
+  /** As in RevokeUserRequest. */
+  readonly name: string;
+  /** Issued users with their keys, login rules and receivers not to revoke, by name, and keys by a prefix of their ID. */
+  readonly keep: readonly string[];
+  /** Treat the person as an administrator, even if the swarm knows another role or nobody of that name. */
+  readonly wasAdmin: boolean;
+}
+
+/** A step whose result the leader checks. */
+export interface OffboardingStep extends Message {
+  /**
+   * OffboardUser does "access" and "join-tokens". The client does "stop-backups", "root-ca", "web" and "new-backups"
+   * when they are due. "kept-keys" and "unlock-key" are never due.
+   */
+  readonly kind: string;
+  /** "waiting" for an earlier step, "due", "running", "manual" if it needs a person, or "done". */
+  readonly state: string;
+  readonly summary: string;
+  /** What a running step waits for, or what a manual one needs. */
+  readonly detail: string;
+  /** For a manual step. Words in capitals are placeholders. */
+  readonly commands: readonly string[];
 }
 
 /** The process of a one-off task. An empty field keeps the setting of the service or the image. */
@@ -6243,6 +6296,11 @@ export interface MessageTypes {
   readonly NodeUsage: NodeUsage;
   readonly Object: Object;
   readonly ObjectCount: ObjectCount;
+  readonly Offboarding: Offboarding;
+  readonly OffboardingAdvice: OffboardingAdvice;
+  readonly OffboardingItem: OffboardingItem;
+  readonly OffboardingRequest: OffboardingRequest;
+  readonly OffboardingStep: OffboardingStep;
   readonly OneOffProcess: OneOffProcess;
   readonly OneOffRequest: OneOffRequest;
   readonly OneOffResponse: OneOffResponse;

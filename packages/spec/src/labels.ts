@@ -227,6 +227,7 @@ export const resourceKinds = {
   user: "swarmkit.ts.user",
   userKey: "swarmkit.ts.user-key",
   loginRule: "swarmkit.ts.login-rule",
+  offboarding: "swarmkit.ts.offboarding",
   receiver: "swarmkit.ts.receiver",
   openProblem: "swarmkit.ts.open-problem",
   notification: "swarmkit.ts.notification",

@@ -117,7 +117,7 @@ test("--issued revokes exactly the access that descends from the user", async ()
       }
       if (listsFirst && [...keys.slice(1), ...joins].some(({ isEves }) => isEves)) {
         const { stderr, stdout } = await team.ctl("user revoke eve");
-        expect([stdout, stderr]).toEqual(["eve\n", expect.stringMatching(/--issued.*--rotate/s)]);
+        expect([stdout, stderr]).toEqual(["eve\n", expect.stringMatching(/--issued.*offboard/s)]);
         for (const { id, isEves } of joins) expect(stderr.includes(id)).toBe(isEves);
         for (const { id } of keys.slice(1)) expect(team.who(id).kind).toBe("user");
       }

@@ -32,6 +32,12 @@ export {
   swarmAudience,
 } from "./login-rule.ts";
 export {
+  formatOffboardCommand,
+  newOffboarding,
+  type OffboardingRecord,
+  offboardingRecords,
+} from "./offboarding.ts";
+export {
   expiryNoticeMs,
   type GrantHolder,
   type KeyRecord,

@@ -8,6 +8,7 @@ import { detectInterruptions } from "./detect-deployments.ts";
 import { detectFloatingIp } from "./detect-floating-ip.ts";
 import { detectExpiringKeys } from "./detect-keys.ts";
 import { detectDiscardedLimits } from "./detect-limits.ts";
+import { detectOffboardings } from "./detect-offboardings.ts";
 import { detectFailingReceivers } from "./detect-receivers.ts";
 import { detectRuns } from "./detect-releases.ts";
 import { detectService } from "./detect-service.ts";
@@ -153,6 +154,9 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("swarm", detectExpiringKeys, {
     "key-expiring": "The last key of an added user expires soon, or has just expired.",
+  }),
+  row("swarm", detectOffboardings, {
+    "offboarding-unfinished": "The removal of a person was interrupted, or has steps left for you.",
   }),
   row("swarm", detectFailingReceivers, {
     "receiver-failing": "A receiver of notifications rejects a message, or cannot be reached.",

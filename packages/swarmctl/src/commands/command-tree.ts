@@ -331,6 +331,7 @@ export const nouns: readonly Noun[] = [
       verb("add", async () => (await import("./user/add.ts")).userAdd),
       verb("add-key", async () => (await import("./user/add-key.ts")).userAddKey),
       verb("ls", async () => (await import("./user/ls.ts")).userLs, "list"),
+      verb("offboard", async () => (await import("./user/offboard.ts")).userOffboard),
       verb("revoke", async () => (await import("./user/revoke.ts")).userRevoke, "rm"),
       verb("update", async () => (await import("./user/update.ts")).userUpdate),
     ],

@@ -35,6 +35,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "login-rule update": "shop-ci --role viewer",
   "user add": "ci --role deployer --stack shop --expires 90d",
   "user add-key": "ci --expires 90d",
+  "user offboard": "eve --dry-run",
   "user revoke": "ann@example.com",
   "user update": "ci --stack-add blog",
   "secret update": "key /shop/own.pem --dry-run",

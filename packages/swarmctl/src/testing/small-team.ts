@@ -63,6 +63,13 @@ export const smallTeam: Handlers = {
   UpdateUser: () => ({ user: ci }),
   ListUsers: ({ name }) => ({ users: name ? [ci] : [ann, ci] }),
   RevokeUser: () => ({ name: ann.name, rules: [ann.rule] }),
+  PlanOffboarding: () => ({
+    name: "eve",
+    items: [{ item: { kind: "receiver", name: "phone", createdBy: "eve" } }],
+    itemCount: 1,
+    steps: [{ kind: "access", state: "due", summary: "Revoke the access of eve" }],
+    advice: [{ text: "Review what eve has changed.", commands: ["swarmctl audit"] }],
+  }),
   WhoAmI: () => ({ user: ann }),
   AddLoginRule: () => ({ rule: pipeline, audience }),
   UpdateLoginRule: () => ({ rule: pipeline, audience }),

@@ -61,7 +61,7 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     const swarm = await readBackupStatus(context, swarmKey);
     if (swarm.savedAt > 0)
       context.tell(
-        "Note: earlier kits can decrypt new backups too, unless both the location and $RESTIC_PASSWORD are new\n",
+        "Note: earlier kits can decrypt new backups too, unless both the location and the password are new\n",
       );
     if (/^(local:)?\//.test(location))
       context.tell(

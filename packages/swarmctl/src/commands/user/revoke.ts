@@ -1,26 +1,16 @@
 import type { IssuedAccess, IssuedItem } from "@swarmkit/proto/types";
+import { formatOffboardCommand } from "@swarmkit/spec/access";
 import { CliError } from "../../base/errors.ts";
 import { textFlag, toggle } from "../../cli/flags/flag-records.ts";
 import type { ControlClient } from "../../client/control-client.ts";
 import { ignoring } from "../../client/rpc-error.ts";
-import { shortenId } from "../../format/table.ts";
+import { describeIssued } from "../../format/offboarding.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { removeEach } from "../../operations/remove-each.ts";
 import { withOwnRemedy } from "./own-remedy.ts";
 
 const listings = "'swarmctl user ls --keys', 'login-rule ls' and 'cluster token ls'";
-
-const adviceForAdmins = `Note: an administrator can have copied the swarm's secrets. Rotate them:
-  swarmctl backup disable                 (the old kit could read the new keys)
-  swarmctl cluster join-token --rotate manager
-  swarmctl cluster join-token --rotate worker
-  swarmctl cluster unlock-key --rotate    (with autolock)
-  swarmctl cluster ca --rotate            (a snapshot contains the CA's key)
-  the services' secrets, and the credentials of registries and backups
-  swarmctl backup enable NEW_LOCATION     (with a new $RESTIC_PASSWORD)
-Also review 'swarmctl audit', 'node ls' and 'notify ls'.
-`;
 
 export const userRevoke: AnyCommand = defineCommand<{
   readonly key: string;
@@ -49,7 +39,7 @@ export const userRevoke: AnyCommand = defineCommand<{
       if (flags.issued) await revokeIssued(context, name, issued);
       else if (issued?.items.length) {
         context.tell(`Warning: access that ${name} has issued is still valid:\n`);
-        for (const item of issued.items) context.tell(`  ${describe(item)}\n`);
+        for (const item of issued.items) context.tell(`  ${describeIssued(item)}\n`);
         context.tell("To revoke all of it, repeat the command with --issued.\n");
       }
       // Revoking one key is a part of a routine rotation.
@@ -72,10 +62,11 @@ async function revokeIssued(
     });
   // In this order, the leader can still trace the rest if the command is interrupted.
   for (const item of issued.items.toReversed()) {
-    if (item.isInUse) tell(`Warning: kept ${describe(item)}, because your access depends on it\n`);
+    if (item.isInUse)
+      tell(`Warning: kept ${describeIssued(item)}, because your access depends on it\n`);
     else {
       await revoke(client, item).catch(ignoring("NOT_FOUND"));
-      tell(`Revoked ${describe(item)}\n`);
+      tell(`Revoked ${describeIssued(item)}\n`);
     }
   }
 }
@@ -86,16 +77,13 @@ function revoke(client: ControlClient, { id, kind, name }: IssuedItem): Promise<
   return client.call("RevokeUser", { name, keyId: kind === "user" ? "" : id });
 }
 
-function describe({ createdBy, id, kind, name }: IssuedItem): string {
-  const hasId = kind === "key" || kind === "join token";
-  return `${kind} ${hasId ? `${shortenId(id)} for ${name}` : name} (created by ${createdBy})`;
-}
-
 function advise({ tell }: CommandContext, name: string, issued: IssuedAccess): void {
   if (issued.roles.includes("admin") || issued.items.length > 0) {
     if (issued.unattributed > 0)
       tell(`Note: some access has no recorded creator; review ${listings}\n`);
-    tell(adviceForAdmins);
+    tell(
+      `Note: an administrator can have copied the swarm's keys, and added receivers; to rotate and remove them, run '${formatOffboardCommand(name, "--admin")}'\n`,
+    );
   } else if (issued.roles.includes("deployer"))
     tell(`Note: ${name} could read the secrets and variables of the granted stacks; rotate them\n`);
 }

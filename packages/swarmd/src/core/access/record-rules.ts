@@ -149,6 +149,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   loginRule: forAdmins,
   user: forAdmins,
   userKey: forAdmins,
+  offboarding: forAdmins,
   nodeGroup: forAdmins,
   machine: forAdmins,
   retiredRoot: forAdmins,

@@ -77,6 +77,14 @@ export function listPasswords(view: ReadView): readonly string[] {
   return [...new Set(all.flatMap((it) => it || []))];
 }
 
+/** Makes `fresh` the password of new repositories, unless they already get one that is not among the first `count`. */
+export function retirePasswords(tx: WriteTransaction, count: number, fresh: string): void {
+  const all = listPasswords(tx);
+  if (all.length === 0 || all.length > count) return;
+  const later = all.filter((it) => it !== readInternalSecret(tx, passwordSecret));
+  putInternalSecret(tx, laterPasswordsSecret, JSON.stringify([...later, fresh]));
+}
+
 /** Runs before the kit is replaced or removed, which also covers a kit that an earlier release has stored. */
 function rememberPassword(tx: WriteTransaction): void {
   const [, ...later] = listPasswords(tx);

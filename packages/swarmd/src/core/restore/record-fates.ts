@@ -103,6 +103,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   user: kept,
   userKey: afterBackup((tx, { now }) => revokeLogins(tx, now)),
   loginRule: kept,
+  offboarding: kept,
   receiver: announces,
   openProblem: announces,
   notification: kept,

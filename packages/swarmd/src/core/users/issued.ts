@@ -27,10 +27,12 @@ export function provenanceOf(view: ReadView, principal: Principal): Required<Pro
 /** Includes revoked and expired keys, because what was issued with them may still be valid. */
 export function listIssued(view: ReadView, context: UserContext): readonly Issued[] {
   const caller = provenanceOf(view, context.principal);
+  // The two differ for a link that an administrator has created for another user.
+  const callers = [caller.createdBy, authorOf(context.principal)];
   const cluster = findCluster(view);
   const toItem = (kind: string, name: string, id: string, record: Provenance): Issued => {
     const { createdBy = "", createdWith = "" } = record;
-    const isInUse = kind === "user" ? name === caller.createdBy : id === caller.createdWith;
+    const isInUse = kind === "user" ? callers.includes(name) : id === caller.createdWith;
     return { kind, name, id, createdBy, createdWith, isInUse, isValid: true };
   };
   const addedKeys = listKeys(view).filter(([, key]) => !isShortLived(key));
@@ -56,19 +58,30 @@ export function traceIssued(
   user: string,
   keyPrefix: string,
 ): Omit<IssuedAccess, "roles"> {
-  const byUser = Map.groupBy(all, ({ createdBy }) => identityOf(createdBy));
-  const byMeans = Map.groupBy(all, ({ createdWith }) => createdWith);
-  const found = new Set(
-    byUser.get(identityOf(user))?.filter((it) => it.createdWith.startsWith(keyPrefix)),
+  const first = all.filter(
+    (it) => identityOf(it.createdBy) === identityOf(user) && it.createdWith.startsWith(keyPrefix),
   );
-  // The loop also visits the items that it adds.
-  for (const { id, isInUse, kind, name } of found) {
-    if (isInUse) continue;
-    for (const next of (kind === "user" ? byUser.get(name) : byMeans.get(id)) ?? [])
-      found.add(next);
-  }
+  const found = followIssued(all, first, ({ isInUse }) => isInUse);
   return {
-    items: [...found].flatMap(({ createdWith: _, isValid, ...item }) => (isValid ? item : [])),
+    items: found.flatMap(({ createdWith: _, isValid, ...item }) => (isValid ? item : [])),
     unattributed: all.filter((it) => it.isValid && it.createdBy === "").length,
   };
+}
+
+/** Returns the first items, and then those that were issued through any item that is not trusted. */
+export function followIssued(
+  all: readonly Issued[],
+  first: readonly Issued[],
+  isTrusted: (item: Issued) => boolean,
+): readonly Issued[] {
+  const byUser = Map.groupBy(all, ({ createdBy }) => identityOf(createdBy));
+  const byMeans = Map.groupBy(all, ({ createdWith }) => createdWith);
+  const found = new Set(first);
+  // The loop also visits the items that it adds.
+  for (const item of found) {
+    if (isTrusted(item)) continue;
+    for (const next of (item.kind === "user" ? byUser.get(item.name) : byMeans.get(item.id)) ?? [])
+      found.add(next);
+  }
+  return [...found];
 }

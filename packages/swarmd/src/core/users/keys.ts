@@ -57,6 +57,13 @@ export function identityOf(name: string): string {
   return name.slice(Math.max(0, name.indexOf("#"))).toLowerCase();
 }
 
+/** Whether `user` is the person `name`. An email address stands for every login that has it as a verified one. */
+export function isSamePerson(name: string, user: string): boolean {
+  return (
+    identityOf(name) === identityOf(user) || (name.includes("@") && user.startsWith(`${name}#`))
+  );
+}
+
 /** A person's name without a verified address. It must not look like one. */
 export function toUnverifiedName(text: string): string {
   const name = text.toLowerCase();

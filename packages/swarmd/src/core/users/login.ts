@@ -10,16 +10,18 @@ import type {
 } from "@swarmkit/proto/types";
 import {
   bindToKey,
+  formatOffboardCommand,
   isSameIssuer,
   isSecureUrl,
   keyRecords,
   loginKinds,
   loginRuleRecords,
+  offboardingRecords,
   type Role,
   roles,
 } from "@swarmkit/spec/access";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
-import { findRecord } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import {
   type Claims,
@@ -34,6 +36,7 @@ import { readClientSecret } from "./client-secrets.ts";
 import {
   describeOwner,
   hourMs,
+  isSamePerson,
   isShortLived,
   registerKey,
   revokeKey,
@@ -133,8 +136,16 @@ export function logInWithToken(
     return deny(
       `the token was issued more than ${tokenAgesMsMax[who] / 60_000} minutes ago; get a new token`,
     );
+  const user = nameOf(rule, login);
+  const removed = [...listRecords(tx, offboardingRecords).values()].find(({ name }) =>
+    isSamePerson(name, user),
+  );
+  if (removed !== undefined)
+    return deny(
+      `${user} has been removed from this swarm; ask an administrator to run '${formatOffboardCommand(removed.name, "--forget")}'`,
+    );
   const registered = registerKey(tx, keyId, {
-    user: nameOf(rule, login),
+    user,
     rule: rule.name,
     holderId: idOf(rule),
     otherRules: others.map((other) => `${other.name}:${idOf(other)}`).join(),

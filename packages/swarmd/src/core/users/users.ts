@@ -38,7 +38,7 @@ import {
   removeRecord,
 } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listIssued, provenanceOf, traceIssued } from "./issued.ts";
+import { type Issued, listIssued, provenanceOf, traceIssued } from "./issued.ts";
 import {
   describeKey,
   describeOwner,
@@ -211,10 +211,11 @@ function checkGrant(grant: Grant = readGrant(noGrantFields)): Outcome<GrantField
 }
 
 /** An added user's name takes precedence over the readable part of a login's name. */
-function resolveName(
+export function resolveName(
   view: ReadView,
-  request: RevokeUserRequest,
+  request: Omit<RevokeUserRequest, "keyId">,
   context: UserContext,
+  all?: readonly Issued[],
 ): Outcome<string> {
   const name = request.name.toLowerCase();
   if (findRecord(view, userRecords, name) !== undefined) return succeed(name);
@@ -225,7 +226,7 @@ function resolveName(
   const loggedIn = listKeys(view).flatMap(([id, { user }]) =>
     isNamed(user) && isValid(view, id, context.wallNow) ? user : [],
   );
-  const issued = listIssued(view, context);
+  const issued = all ?? listIssued(view, context);
   const creators = [...new Set(issued.map(({ createdBy }) => createdBy))].filter(
     (user) =>
       user !== "" &&

@@ -86,6 +86,7 @@ import {
   scaleNodeGroup,
 } from "../../../core/node-groups/requests.ts";
 import { listReceivers, removeReceiver } from "../../../core/notify/receivers.ts";
+import { planOffboarding } from "../../../core/offboarding/offboard.ts";
 import { toDebugTemplate } from "../../../core/records/one-off-spec.ts";
 import { logOut } from "../../../core/users/login.ts";
 import {
@@ -322,6 +323,12 @@ export const rpcTable: RpcTable = {
   ),
   RevokeUser: onLeader("delete", "user", ({ users }, request, call) =>
     users.write(revokeUser, request, call),
+  ),
+  PlanOffboarding: onLeader("read", "user", ({ users }, request, call) =>
+    users.read(planOffboarding, request, call),
+  ),
+  OffboardUser: onLeader("delete", "user", ({ users }, request, call) =>
+    users.offboard(request, call),
   ),
   WhoAmI: onLeader("identify", "user", ({ users }, request, call) =>
     users.read(whoAmI, request, call),

@@ -9,12 +9,15 @@ import type {
   LoginResponse,
   LoginRule,
   LoginRuleResponse,
+  Offboarding,
+  OffboardingRequest,
   UserResponse,
 } from "@swarmkit/proto/types";
 import { readFindings, withFindings } from "@swarmkit/spec/admission";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { offboardUser } from "../../../core/offboarding/offboard.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import { addUserInfo, type Claims, textOf } from "../../../core/users/claims.ts";
 import { judgeIssuer, planIssuerCheck } from "../../../core/users/issuer-check.ts";
@@ -101,6 +104,12 @@ export class UserApi {
     const warnings = request.rule ? await this.#checkIssuer(request.rule) : [];
     const response = await this.write(run, request, call);
     return withFindings(response, [...readFindings(response), ...warnings]);
+  }
+
+  offboard(request: OffboardingRequest, call: Call): Promise<Offboarding> {
+    const run: Handler<OffboardingRequest, WriteTransaction, Offboarding> = (_, tx, context) =>
+      offboardUser(request, tx, { ...context, randomBytes });
+    return this.write(run, request, call);
   }
 
   async createLink({ name }: CreateLoginLinkRequest, call: Call): Promise<CreateLoginLinkResponse> {

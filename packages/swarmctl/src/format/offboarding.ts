@@ -1,0 +1,57 @@
+// Formats the plan and the outcome of a person's removal.
+import type { IssuedItem, Offboarding, OffboardingStep } from "@swarmkit/proto/types";
+import { breakLines } from "./details.ts";
+import { toPrintable } from "./printable.ts";
+import { shortenId } from "./table.ts";
+
+/** These steps are always left to the user, which a plan must say before they are reached. */
+const usersSteps = ["unlock-key", "new-backups"];
+
+export function describeIssued({ createdBy, id, kind, name }: IssuedItem): string {
+  const hasId = kind === "key" || kind === "join token";
+  return `${kind} ${hasId ? `${shortenId(id)} for ${name}` : name} (created by ${createdBy})`;
+}
+
+export function formatOffboardingPlan(plan: Offboarding): string {
+  const { hasBegun, itemCount, items, name, steps, wasAdmin } = plan;
+  const issued = items.flatMap(({ isKept, item }) => {
+    const why = item?.isInUse ? ", because your access depends on it" : "";
+    return item ? `  ${isKept ? "keep  " : "revoke"}  ${describeIssued(item)}${why}` : [];
+  });
+  const label = ({ kind, state }: OffboardingStep): string => {
+    if (state === "done") return "done ";
+    const isManual = state === "manual" || (state === "waiting" && usersSteps.includes(kind));
+    return isManual ? "you  " : "swarm";
+  };
+  return toText([
+    ...(issued.length > 0 ? [`Issued by ${name}, directly or indirectly:`, ...issued] : []),
+    ...(itemCount > items.length ? [`  and ${itemCount - items.length} more`] : []),
+    ...(wasAdmin && !hasBegun && itemCount === 0
+      ? [`${name} has issued nothing that is valid.`]
+      : []),
+    "Steps:",
+    ...steps.map((step) => `  ${label(step)}  ${step.summary}`),
+  ]);
+}
+
+/** Lists the steps that wait for the user, and then the advice. */
+export function formatUsersPart({ advice, steps }: Offboarding, widthMax: number): string {
+  const toItem = (text: string, commands: readonly string[]): readonly string[] => [
+    ...breakLines(text, widthMax - 4).map((line, index) => `  ${index === 0 ? "-" : " "} ${line}`),
+    ...commands.map((command) => `      ${command}`),
+  ];
+  const manual = steps
+    .filter(({ state }) => state === "manual")
+    .flatMap(({ commands, detail, summary }) => toItem(`${summary}. ${detail}`, commands));
+  const rest = advice.flatMap(({ commands, text }) => toItem(text, commands));
+  const isLater = steps.some(({ state }) => state !== "done");
+  const heading = `Only you can do the following${isLater ? ", after the steps above" : ""}. The swarm cannot check it:`;
+  return toText([
+    ...(manual.length > 0 ? ["", "Steps that wait for you:", ...manual] : []),
+    ...(rest.length > 0 ? ["", heading, ...rest] : []),
+  ]);
+}
+
+function toText(lines: readonly string[]): string {
+  return lines.map((line) => `${toPrintable(line)}\n`).join("");
+}

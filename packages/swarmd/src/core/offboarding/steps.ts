@@ -1,0 +1,208 @@
+// The steps of a removal, in order. Each one's state is read from the swarm, so an interrupted client loses nothing.
+import type { Cluster, OffboardingStep, TaskSpec } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import {
+  findWebOrigin,
+  type OffboardingRecord,
+  webName,
+  webVariables,
+} from "@swarmkit/spec/access";
+import { statusRecords, swarmKey } from "@swarmkit/spec/backups";
+import { nameSome } from "@swarmkit/spec/parse";
+import { decodeUtf8 } from "@swarmkit/spec/template";
+import { nodeName } from "@swarmkit/spec/text";
+import { findStatus } from "../backups/backup-status.ts";
+import { findRepository } from "../backups/repository.ts";
+import { isPendingNode } from "../model/pending-node.ts";
+import { listRecords } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+import type { UserContext } from "../users/keys.ts";
+import {
+  canReadBackups,
+  digestUnlockKey,
+  findRootState,
+  hasExternalCa,
+  savesBackups,
+} from "./exposure.ts";
+import { hasAccessToRevoke, hasKeptAdminKey, listKeptKeys, type Person } from "./person.ts";
+
+type State = "done" | "due" | "running" | "manual" | "waiting";
+type Progress = Pick<OffboardingStep, "commands" | "detail"> & { readonly state: State };
+
+const phases: readonly OffboardingRecord["phase"][] = [
+  "revoking",
+  "revoked",
+  "rotating",
+  "rotated",
+];
+const shownKeysMax = 20;
+const shownIdLength = 12;
+
+export function listSteps(
+  view: ReadView,
+  cluster: Cluster,
+  person: Person,
+  { hash }: UserContext,
+): readonly OffboardingStep[] {
+  const { record } = person;
+  const isRevoked = person.hasBegun && !hasAccessToRevoke(person);
+  const revoke = `Revoke the access of ${record.name}${record.wasAdmin ? ", and what it has issued" : ""}`;
+  const first = [
+    step("access", revoke, at(isRevoked ? "done" : "due")),
+    ...replaceKeys(view, person),
+  ];
+  if (!record.wasAdmin) return first;
+  const from = (phase: OffboardingRecord["phase"], find: () => Progress): Progress =>
+    phases.indexOf(record.phase) < phases.indexOf(phase) ? at("waiting") : find();
+  const hasBackups = record.hadBackups || savesBackups(view);
+  const [web] = view.find("service", { by: "name", name: webName });
+  const rows: readonly (false | OffboardingStep)[] = [
+    hasBackups &&
+      step(
+        "stop-backups",
+        `Save the recovery kit, and stop the backups that ${record.name} could read`,
+        from("revoked", () => checkOldBackups(view, record)),
+      ),
+    step("join-tokens", "Rotate both join tokens", checkJoinTokens(view, person)),
+    !hasExternalCa(cluster) &&
+      step(
+        "root-ca",
+        "Rotate the root CA",
+        from("rotating", () => checkRoot(view, findRootState(cluster, record, hash))),
+      ),
+    cluster.spec.encryptionConfig.autoLockManagers &&
+      step(
+        "unlock-key",
+        "Rotate the unlock key",
+        from("rotating", () => checkUnlockKey(digestUnlockKey(cluster, hash), record)),
+      ),
+    web !== undefined &&
+      findWebOrigin(web.spec) !== undefined &&
+      step(
+        "web",
+        "Restart the web UI with the new root CA, which ends its logins",
+        from("rotated", () => checkWeb(view, cluster, web.id)),
+      ),
+    hasBackups &&
+      step(
+        "new-backups",
+        "Back up to a new repository with a new password",
+        from("rotating", () => checkNewBackups(view, record)),
+      ),
+  ];
+  return [...first, ...rows.filter((it) => it !== false)];
+}
+
+function step(kind: string, summary: string, progress: Progress): OffboardingStep {
+  return { kind, summary, ...progress };
+}
+
+function at(state: State, detail = "", ...commands: readonly string[]): Progress {
+  return { state, detail, commands };
+}
+
+function replaceKeys(view: ReadView, person: Person): readonly OffboardingStep[] {
+  const keys = listKeptKeys(person);
+  if (keys.length === 0) return [];
+  const commands = [...Map.groupBy(keys.slice(0, shownKeysMax), ({ name }) => name)].flatMap(
+    ([name, own]) => [
+      `(umask 077; swarmctl user add-key ${name} > ${name}.credential)`,
+      ...own.map(({ id }) => `swarmctl user revoke ${name} --key ${id.slice(0, shownIdLength)}`),
+    ],
+  );
+  const detail = [
+    "Switch to each new key before you revoke the old one.",
+    keys.length > shownKeysMax && `These are the first ${shownKeysMax} of ${keys.length} keys.`,
+    hasKeptAdminKey(view, person) && "The rotations wait until no such key is an administrator's.",
+  ];
+  const summary = `Replace the kept keys, which ${person.record.name} could have copied`;
+  return [step("kept-keys", summary, at("manual", detail.filter(Boolean).join(" "), ...commands))];
+}
+
+function checkOldBackups(view: ReadView, record: OffboardingRecord): Progress {
+  if (record.phase !== "revoked") return at("done");
+  if (canReadBackups(view, record)) return at("due");
+  return findStatus(view, swarmKey).isRunning
+    ? at("running", "Waiting for the last backup of the swarm to end")
+    : at("done");
+}
+
+/** The leader rotates them in the transaction that ends the phase `revoked`. */
+function checkJoinTokens(view: ReadView, person: Person): Progress {
+  const { hasBegun, record } = person;
+  if (record.phase === "rotating" || record.phase === "rotated") return at("done");
+  if (!hasBegun || hasAccessToRevoke(person) || hasKeptAdminKey(view, person)) return at("waiting");
+  const backups = checkOldBackups(view, record);
+  // The last backup can outlast `backup disable`, after which no other step waits for it.
+  return backups.state === "running" ? backups : at(backups.state === "due" ? "waiting" : "due");
+}
+
+function checkRoot(view: ReadView, state: "due" | "running" | "done"): Progress {
+  if (state !== "running") return at(state);
+  const down = view
+    .find("node", { by: "all" })
+    .filter((node) => !isPendingNode(node) && node.status.state === "DOWN");
+  if (down.length === 0) return at("running", "Waiting for all nodes to renew their certificates");
+  return at(
+    "manual",
+    `The old CA stays valid until every node has a new certificate. Start or remove the nodes that are down: ${nameSome(down.map(nodeName))}.`,
+    "swarmctl node ls",
+  );
+}
+
+/** If the swarm did this, a manager could not restart, and old snapshot files would lose their only key. */
+function checkUnlockKey(digest: string, { unlockKey }: OffboardingRecord): Progress {
+  if (digest !== unlockKey) return at("done");
+  return at(
+    "manual",
+    "Keep the old key, which opens existing snapshot files and managers that are down. Copy the new key to each manager's unlock-key-file before it restarts.",
+    "(umask 077; set -C; swarmctl cluster unlock-key --quiet > old-unlock-key.txt)",
+    "(umask 077; set -C; swarmctl cluster unlock-key --rotate --quiet > new-unlock-key.txt)",
+  );
+}
+
+function checkWeb(view: ReadView, { rootCa }: Cluster, serviceId: string): Progress {
+  const prefix = `${webVariables.rootCa}=`;
+  const root = decodeUtf8(rootCa.caCert)?.trim();
+  const hasRoot = ({ container }: TaskSpec): boolean =>
+    container?.env.some((it) => it.startsWith(prefix) && it.slice(prefix.length).trim() === root) ??
+    false;
+  const web = view.get("service", serviceId);
+  if (web === undefined || !hasRoot(web.spec.task)) return at("due");
+  if (web.updateStatus?.state === "PAUSED")
+    return at("manual", "Its update has failed.", `swarmctl task why ${webName}`);
+  const tasks = view.find("task", { by: "service", serviceId }).filter(isWanted);
+  const isCurrent =
+    tasks.every(({ spec }) => hasRoot(spec)) &&
+    (web.spec.replicated?.replicas === 0 || tasks.some(({ status }) => status.state === "RUNNING"));
+  return isCurrent ? at("done") : at("running", `Waiting for the new task of ${webName}`);
+}
+
+function checkNewBackups(view: ReadView, record: OffboardingRecord): Progress {
+  if (!savesBackups(view))
+    return at(
+      "manual",
+      "Nothing is backed up until you do this. Create a location with new storage credentials, and export them. Leave RESTIC_PASSWORD unset to get a new password.",
+      "swarmctl backup enable NEW_LOCATION --output new-recovery-kit.txt",
+    );
+  if (record.phase !== "rotated") return at("waiting");
+  const { id } = findRepository(view);
+  const lacking = [...listRecords(view, statusRecords)].filter(
+    ([key, it]) => key !== swarmKey && it.schedule && (it.repositoryId !== id || it.savedAt === 0),
+  );
+  const failed = lacking.filter(([, it]) => it.repositoryId === id && it.error && !it.isRunning);
+  const [name] = failed[0] ?? [];
+  if (name !== undefined) {
+    const detail = `The first backup has failed for ${nameSome(failed.map(([key]) => key))}.`;
+    return at("manual", detail, "swarmctl backup status", `swarmctl backup run ${name}`);
+  }
+  if (lacking.length > 0)
+    return at(
+      "running",
+      `Waiting for the first backup of ${nameSome(lacking.map(([key]) => key))}`,
+    );
+  // A recovery from an earlier backup would bring the old keys back.
+  const { error, repositoryId, savedAt, served } = findStatus(view, swarmKey);
+  const isSaved = served > record.backupTicket && repositoryId === id && savedAt > 0;
+  return at(isSaved && error === "" ? "done" : "due");
+}

@@ -1,0 +1,414 @@
+// `user offboard` against the leader's handlers. Only the CA's signatures, restic and the web UI's tasks are simulated.
+import { createHash, randomBytes } from "node:crypto";
+import { expect, test } from "vitest";
+import { getCodec } from "../../../packages/proto/src/index.ts";
+import { formatKit, statusRecords } from "../../../packages/spec/src/backups/index.ts";
+import { detectOffboardings } from "../../../packages/spec/src/problems/detect-offboardings.ts";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
+import { authenticate } from "../../../packages/swarmd/src/core/access/authenticate.ts";
+import * as status from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import * as repository from "../../../packages/swarmd/src/core/backups/repository.ts";
+import { getCluster, listClusters } from "../../../packages/swarmd/src/core/control/clusters.ts";
+import {
+  listResources,
+  removeResource,
+} from "../../../packages/swarmd/src/core/control/resources.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import { toManagerKey } from "../../../packages/swarmd/src/core/model/unlock-key.ts";
+import { addReceiver, listReceivers } from "../../../packages/swarmd/src/core/notify/receivers.ts";
+import {
+  offboardUser,
+  planOffboarding,
+} from "../../../packages/swarmd/src/core/offboarding/offboard.ts";
+import { changeRecord, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
+import { provenanceOf } from "../../../packages/swarmd/src/core/users/issued.ts";
+import { createLink, useLink } from "../../../packages/swarmd/src/core/users/links.ts";
+import { logInWithToken } from "../../../packages/swarmd/src/core/users/login.ts";
+import { addLoginRule } from "../../../packages/swarmd/src/core/users/login-rules.ts";
+import * as users from "../../../packages/swarmd/src/core/users/users.ts";
+import {
+  aCluster,
+  aNode,
+  aService,
+  aTask,
+  testEpoch,
+} from "../../../packages/swarmd/src/testing/builders.ts";
+import { ControlCaller } from "../../../packages/swarmd/src/testing/control-caller.ts";
+
+const hash = (text: string) => createHash("sha256").update(text).digest("hex");
+const newKey = () => randomBytes(32).toString("hex");
+const newPem = () => Buffer.from(newKey());
+const newRotation = () => ({ caCert: newPem(), caKey: newPem(), crossSignedCaCert: newPem() });
+const issuer = "https://id.example.test";
+const oldKitFile = "old-recovery-kit-a.txt";
+
+class Swarm extends ControlCaller {
+  readonly files = new Map<string, Uint8Array>();
+  /** The state that each backup has saved, with the kit that opens it. */
+  readonly saved: { location: string; password: string; secrets: string[] }[] = [];
+  rotations = 0;
+
+  constructor() {
+    super();
+    const joinTokens = { worker: "SWMTKN-1-x-worker", manager: "SWMTKN-1-x-manager" };
+    this.add("cluster", aCluster({ rootCa: { caCert: newPem(), caKey: newPem(), joinTokens } }));
+  }
+
+  get view() {
+    return this.store.view();
+  }
+
+  get cluster() {
+    return this.view.find("cluster", { by: "all" })[0];
+  }
+
+  /** What must be replaced. */
+  get secrets(): string[] {
+    const { caKey, joinTokens, rootRotation } = this.cluster.rootCa;
+    const keys = [caKey, rootRotation?.caKey ?? caKey].map((it) => Buffer.from(it).toString());
+    return [...keys, joinTokens.worker, joinTokens.manager];
+  }
+
+  get problems(): number {
+    return detectOffboardings({ state: this.view }).length;
+  }
+
+  who(keyId?: string) {
+    return keyId ? authenticate(this.view, keyId, testEpoch) : localPrincipal;
+  }
+
+  serve(handler, request, keyId?: string) {
+    const principal = this.who(keyId);
+    if (principal.kind === "guest") throw new RpcError("PERMISSION_DENIED", principal.reason);
+    const context = { ...this.context, hash, principal, randomBytes, wallNow: testEpoch };
+    const result = this.write((tx) => handler(request, tx, context, provenanceOf(tx, principal)));
+    if (result.ok) return result.value;
+    throw new RpcError(result.code.toUpperCase().replace("-", "_"), result.message);
+  }
+
+  change(run): void {
+    this.write((tx) => succeed(run(tx)));
+  }
+
+  changeCluster(parts: object, rootCa: object = {}): void {
+    const { cluster } = this;
+    const changed = { ...cluster, ...parts, rootCa: { ...cluster.rootCa, ...rootCa } };
+    this.change((tx) => tx.update("cluster", changed));
+  }
+
+  addUser(name: string, by?: string, grant: object = { role: "admin" }, add = users.addUser) {
+    const keyId = newKey();
+    this.serve(add, getCodec("AddUserRequest").create({ name, keyId, grant }), by);
+    return keyId;
+  }
+
+  addKey(name: string, by?: string): string {
+    return this.addUser(name, by, undefined, users.addUserKey);
+  }
+
+  addRule(name: string, by?: string): void {
+    const grant = { role: "admin" };
+    const rule = { name, kind: "people", issuer, clientId: "c", claims: { groups: name }, grant };
+    this.serve(addLoginRule, { rule: getCodec("LoginRule").create(rule) }, by);
+  }
+
+  addReceiver(name: string, by?: string): void {
+    const request = { name, format: "json", url: "https://hook.example.test" };
+    this.serve(addReceiver, getCodec("AddReceiverRequest").create(request), by);
+  }
+
+  logIn(sub: string, group: string): string {
+    const keyId = newKey();
+    const nonce = `swarmkit:${this.cluster.id}:${keyId}`;
+    const person = { sub, email: `${sub}@example.test`, email_verified: true, groups: [group] };
+    const claims = { iss: issuer, aud: "c", iat: testEpoch / 1000, nonce, ...person };
+    this.serve(logInWithToken, { claims, keyId, rule: "", digest: hash });
+    return keyId;
+  }
+
+  /** A repository's ID is its location's name. */
+  enableBackups(name: string, given: object = {}) {
+    const location = `/${name}`;
+    this.change((tx) => {
+      const kit = { ...repository.ensureDefaults(tx, location, newKey()), SWARM_ID: "s", ...given };
+      status.enableBackups(tx, { ...kit, RESTIC_REPOSITORY: location }, testEpoch, name);
+    });
+    this.backUp();
+    return repository.findKit(this.view).value;
+  }
+
+  backUp(): void {
+    const kit = repository.findKit(this.view);
+    if (!kit.ok) return;
+    const { RESTIC_PASSWORD: password, RESTIC_REPOSITORY: location } = kit.value;
+    const secrets = [...this.secrets, ...repository.listPasswords(this.view)];
+    this.saved.push({ location, password, secrets });
+    const { requested: served } = status.findStatus(this.view, "@swarm");
+    const outcome = { served, savedAt: testEpoch, repositoryId: location.slice(1) };
+    this.change((tx) => changeRecord(tx, statusRecords, "@swarm", outcome));
+  }
+
+  /** What the swarm does between two requests. A backup at every chance shows any secret that it could leak. */
+  settle(): void {
+    const { rootRotation } = this.cluster.rootCa;
+    if (rootRotation && this.view.find("node", { by: "all" }).length === 0)
+      this.changeCluster({}, { ...rootRotation, rootRotation: undefined });
+    this.backUp();
+  }
+
+  /** The request with the number `cut` is served, and its response is lost. */
+  ctl(line: string, { by = "", cut = -1, answer = undefined, more = {} } = {}) {
+    const served = {
+      PlanOffboarding: planOffboarding,
+      OffboardUser: offboardUser,
+      ListResources: listResources,
+      RemoveResource: removeResource,
+      ListClusters: listClusters,
+      GetCluster: getCluster,
+      GetRecoveryKit: repository.getRecoveryKit,
+      DisableBackups: repository.disableBackups,
+      RunBackup: status.runBackup,
+      UpdateCluster: ({ spec }, tx) => {
+        this.rotations += 1;
+        const rootCa = { ...this.cluster.rootCa, rootRotation: newRotation() };
+        return succeed(tx.update("cluster", { ...this.cluster, spec, rootCa }) && {});
+      },
+    };
+    let count = 0;
+    const handlers = Object.entries(served).map(([name, handler]) => [
+      name,
+      (request) => {
+        const response = this.serve(handler, request, by);
+        if (name !== "UpdateCluster" && name !== "OffboardUser") this.settle();
+        if (count++ === cut) throw new RpcError("INTERNAL", "the connection was cut");
+        return response;
+      },
+    ]);
+    const options = { handlers: { ...Object.fromEntries(handlers), ...more }, files: this.files };
+    return runSwarmctl(`user offboard ${line}`, { ...options, answer });
+  }
+}
+
+/** Eve has issued a chain of access, and Ann has nothing to do with her. */
+function aTeam() {
+  const swarm = new Swarm();
+  const [eve, ann] = [swarm.addUser("eve"), swarm.addUser("ann")];
+  const friend = swarm.addUser("friend", eve);
+  swarm.addRule("guests", friend);
+  const guest = swarm.logIn("guest", "guests");
+  swarm.addReceiver("phone", guest);
+  swarm.addReceiver("team", ann);
+  const revoked = [eve, friend, guest, swarm.addKey("ann", eve)];
+  return { swarm, ann, eve, revoked, kit: swarm.enableBackups("a") };
+}
+
+test("the plan comes first, and changes nothing without consent", async () => {
+  const { swarm } = aTeam();
+  const before = JSON.stringify([swarm.cluster, swarm.view.find("resource", { by: "all" })]);
+  for (const [line, answer, exitCode] of [
+    ["eve --dry-run", true, 0],
+    ["eve", false, 1],
+    ["eve", undefined, 1],
+  ]) {
+    const run = await swarm.ctl(line, { answer });
+    expect(run).toMatchObject({
+      exitCode,
+      stdout: expect.stringMatching(/revoke +receiver phone/),
+    });
+    expect(run.stdout).not.toMatch(/revoke +receiver team/);
+  }
+  for (const line of ["eev -y", "eve -y --keep freind", "root -y --admin", "eve --forget"])
+    expect((await swarm.ctl(line)).exitCode, line).not.toBe(0);
+  expect(JSON.stringify([swarm.cluster, swarm.view.find("resource", { by: "all" })])).toBe(before);
+});
+
+test("a removal that is cut at any request ends like one that is not", async () => {
+  for (let cut = 0, wasCut = true; wasCut; cut += 1) {
+    const { ann: by, kit, revoked, swarm } = aTeam();
+    const first = await swarm.ctl("eve -y", { by, cut });
+    wasCut = first.stderr.includes("was cut");
+    const second = await swarm.ctl("eve -y", { by });
+    for (const run of [first, second]) {
+      expect(run.exitCode).not.toBe(0);
+      expect(run.stdout).not.toContain("Removed");
+    }
+    expect(second.stdout).toContain("swarmctl backup enable NEW_LOCATION");
+    expect(swarm.problems).toBe(1);
+    const { RESTIC_PASSWORD: password } = swarm.enableBackups("b");
+    expect(await swarm.ctl("eve -y", { by })).toMatchObject({ exitCode: 0 });
+    expect((await swarm.ctl("eve", { by })).stdout).toMatch(/Removed eve\n$/);
+
+    expect([swarm.rotations, swarm.problems]).toEqual([1, 0]);
+    expect(revoked.map((key) => swarm.who(key).kind)).toEqual(revoked.map(() => "guest"));
+    expect(listReceivers({}, swarm.view).value.receivers).toMatchObject([{ createdBy: "ann" }]);
+    expect(Buffer.from(swarm.files.get(oldKitFile)).toString()).toBe(formatKit(kit));
+    const readable = swarm.saved.filter((it) => it.password === kit.RESTIC_PASSWORD);
+    const leaked = readable.flatMap(({ secrets }) => secrets);
+    expect([...swarm.secrets, password].filter((it) => leaked.includes(it))).toEqual([]);
+  }
+});
+
+test("backups stay enabled unless their kit is saved", async () => {
+  const { swarm } = aTeam();
+  swarm.files.set(oldKitFile, Buffer.from("something else"));
+  expect((await swarm.ctl("eve -y")).stderr).toContain("--old-kit");
+  expect([repository.findKit(swarm.view).ok, swarm.rotations]).toEqual([true, 0]);
+  await swarm.ctl("eve -y --old-kit other.txt");
+  expect([repository.findKit(swarm.view).ok, swarm.rotations]).toEqual([false, 1]);
+});
+
+test.each(["location", "password"])(
+  "backups with the old %s start the rotations over",
+  async (old) => {
+    const { kit, swarm } = aTeam();
+    await swarm.ctl("eve -y");
+    if (old === "location")
+      swarm.enableBackups("a", { RESTIC_PASSWORD: "added with restic key add" });
+    else swarm.enableBackups("b", { RESTIC_PASSWORD: kit.RESTIC_PASSWORD });
+    const leaked = swarm.saved.flatMap(({ secrets }) => secrets);
+    expect(await swarm.ctl("eve -y --old-kit second.txt")).toMatchObject({ exitCode: 1 });
+    const { RESTIC_PASSWORD: password } = swarm.enableBackups("c");
+    expect([...swarm.secrets, password].filter((it) => leaked.includes(it))).toEqual([]);
+  },
+);
+
+test("a service without a backup in the new repository is not a success", async () => {
+  const { swarm } = aTeam();
+  await swarm.ctl("eve -y");
+  swarm.enableBackups("b");
+  const db = { ...status.findStatus(swarm.view, "db"), schedule: "@daily", repositoryId: "b" };
+  swarm.change((tx) => putRecord(tx, statusRecords, "db", { ...db, error: "disk full" }));
+  expect(await swarm.ctl("eve -y")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("swarmctl backup run db"),
+  });
+});
+
+test("the caller keeps their access, and the rotations wait for a key that Eve never had", async () => {
+  const swarm = new Swarm();
+  const eve = swarm.addUser("eve");
+  const [bob, ci] = [swarm.addUser("bob", eve), swarm.addUser("ci", eve, { role: "viewer" })];
+  const [spare, carol] = [swarm.addKey("bob", eve), swarm.addUser("carol", bob)];
+  const first = await swarm.ctl("eve -y --keep ci", { by: bob });
+  expect(first.stdout).toContain(`swarmctl user revoke bob --key ${bob.slice(0, 12)}`);
+  expect([first.exitCode, swarm.rotations, swarm.who(spare).kind]).toEqual([1, 0, "guest"]);
+
+  const next = swarm.addKey("bob", bob);
+  swarm.serve(users.revokeUser, { name: "bob", keyId: bob }, next);
+  const second = await swarm.ctl("eve -y", { by: next });
+  expect([second.exitCode, swarm.rotations, swarm.who(ci).kind]).toEqual([1, 1, "user"]);
+
+  const nextCi = swarm.addKey("ci", next);
+  swarm.serve(users.revokeUser, { name: "ci", keyId: ci }, next);
+  expect(await swarm.ctl("eve -y", { by: next })).toMatchObject({ exitCode: 0 });
+  for (const key of [next, nextCi, carol]) expect(swarm.who(key).kind).toBe("user");
+});
+
+test("nobody can remove the person that their own access depends on", async () => {
+  const { eve, swarm } = aTeam();
+  const linked = newKey();
+  swarm.serve(createLink, { name: "ann", digest: "d" }, eve);
+  swarm.serve(useLink, { digest: "d", keyId: linked });
+  for (const by of [eve, linked]) {
+    expect((await swarm.ctl("eve -y", { by })).stderr).toContain("your own access depends on eve");
+    expect(swarm.who(by).kind).toBe("user");
+  }
+});
+
+test("more issued access than fits in a transaction is revoked", async () => {
+  const swarm = new Swarm();
+  const keys = [swarm.addUser("eve")];
+  for (let index = 0; index < 120; index += 1)
+    keys.push(swarm.addUser(`u${index}`, keys[index >> 1]));
+  expect(await swarm.ctl("eve -y")).toMatchObject({ exitCode: 0 });
+  expect(keys.filter((key) => swarm.who(key).kind === "user")).toEqual([]);
+});
+
+test.each([true, false])(
+  "single sign-on is refused until --forget (logged in: %s)",
+  async (isIn) => {
+    const swarm = new Swarm();
+    swarm.addRule("ops");
+    if (isIn) swarm.logIn("eve", "ops");
+    const run = await swarm.ctl(`eve@example.test -y${isIn ? "" : " --admin"}`);
+    expect([run.exitCode, swarm.rotations]).toEqual([0, 1]);
+    expect(() => swarm.logIn("eve", "ops")).toThrow(/has been removed/);
+    swarm.logIn("ann", "ops");
+    expect(await swarm.ctl("eve@example.test --forget")).toMatchObject({ exitCode: 0 });
+    swarm.logIn("eve", "ops");
+  },
+);
+
+test("a deployer's removal rotates nothing, but an administrator of the same name starts over", async () => {
+  const swarm = new Swarm();
+  const before = swarm.secrets;
+  swarm.addUser("eve", undefined, { role: "deployer", stacks: ["shop"] });
+  expect([(await swarm.ctl("eve -y")).exitCode, swarm.secrets]).toEqual([0, before]);
+  for (const rotations of [1, 2]) {
+    swarm.addUser("eve");
+    expect([(await swarm.ctl("eve -y")).exitCode, swarm.rotations]).toEqual([0, rotations]);
+  }
+});
+
+test("a rotation that Eve has started does not count, and one that a node blocks is no success", async () => {
+  const swarm = new Swarm();
+  swarm.addUser("eve");
+  swarm.add(
+    "node",
+    aNode({ id: "n1", description: { hostname: "host-2" }, status: { state: "DOWN" } }),
+  );
+  swarm.changeCluster({}, { rootRotation: newRotation() });
+  const run = await swarm.ctl("eve -y");
+  expect([run.exitCode, swarm.rotations]).toEqual([1, 1]);
+  expect(run.stdout).toMatch(/nodes that are down: host-2/);
+  swarm.change((tx) => tx.remove("node", "n1"));
+  expect([(await swarm.ctl("eve -y")).exitCode, swarm.rotations]).toEqual([0, 1]);
+});
+
+test("the unlock key and an external CA are left to the user", async () => {
+  const swarm = new Swarm();
+  swarm.addUser("eve");
+  const spec = { ...swarm.cluster.spec, encryptionConfig: { autoLockManagers: true } };
+  const unlockKeys = [toManagerKey(randomBytes(32))];
+  swarm.changeCluster({ spec, unlockKeys }, { caKey: new Uint8Array() });
+  const run = await swarm.ctl("eve -y");
+  expect(run.stdout).toMatch(/old-unlock-key.*unlock-key --rotate.*your external CA/s);
+  expect([run.exitCode, swarm.rotations, swarm.cluster.unlockKeys]).toEqual([1, 0, unlockKeys]);
+  swarm.changeCluster({ unlockKeys: [toManagerKey(randomBytes(32))] });
+  expect(await swarm.ctl("eve -y")).toMatchObject({ exitCode: 0 });
+});
+
+test.each([
+  ["runs", 0],
+  ["is rolled back", 1],
+])("the web UI gets the new root, and its new task %s", async (outcome, exitCode) => {
+  const swarm = new Swarm();
+  swarm.addUser("eve");
+  const env = ["SWARM_WEB_ORIGIN=https://ops.example.test", "SWARM_WEB_ROOT_CA=old"];
+  const web = aService({
+    spec: { annotations: { name: "swarmkit-web" }, task: { container: { env } } },
+  });
+  swarm.add("service", web);
+  const more = {
+    ListNodes: () => ({}),
+    ListServices: () => ({ services: [web] }),
+    GetService: ({ serviceId }) => ({ service: swarm.view.get("service", serviceId) }),
+    UpdateService: ({ spec }) => {
+      if (outcome !== "runs") return {};
+      swarm.change((tx) => tx.update("service", { ...tx.get("service", web.id), spec }));
+      const running = { desiredState: "RUNNING", status: { state: "RUNNING" } };
+      swarm.add("task", aTask({ serviceId: web.id, spec: spec.task, ...running }));
+      return {};
+    },
+  };
+  const run = await swarm.ctl("eve -y", { more });
+  const stderr = expect.stringMatching(exitCode === 0 ? /Done: Restart/ : /has been undone/);
+  expect(run).toMatchObject({ exitCode, stderr });
+});
+
+test("under an earlier leader, the error names the command that works", async () => {
+  const run = await runSwarmctl("user offboard eve -y", { handlers: {} });
+  expect(run).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("revoke --issued") });
+});
