@@ -45,7 +45,9 @@ test("the team deploys ./data without an administrator's key or an .env file", a
     if (isDeployment && by !== undefined) release = by;
     const files = { ...toProject(release), ...(by === undefined && ownFiles) };
     const environment = line.startsWith("stack env set") ? { DB_PASSWORD: "second" } : {};
-    const { exitCode, output } = await hosts.attempt(line, { by, environment, files });
+    // The person at the terminal confirms the removal.
+    const confirmed = line.startsWith("user offboard") ? `${line} --yes` : line;
+    const { exitCode, output } = await hosts.attempt(confirmed, { by, environment, files });
     expect(exitCode, `${line}\n${output}`).toBe(fails ? 4 : 0);
     if (line.startsWith("stack env ls")) ownFiles = {};
     const { env, image } = hosts.service("notes_web").spec.task.container;

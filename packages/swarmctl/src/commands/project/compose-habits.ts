@@ -1,8 +1,11 @@
 // Accepts a command line that was written for `docker compose`, or names the one to use instead.
 
 import { type KnownFlags, withoutFlags } from "../../base/parse/switches.ts";
+import type { World } from "../../operations/command/world.ts";
 import type { FileContext } from "../../stack/load/load-files.ts";
 import { isCalled, nouns, projectVerbs } from "../command-tree.ts";
+
+export type HabitContext = FileContext & Pick<World, "confirm">;
 
 /** A command line, divided as Compose divides it. */
 export interface ComposeLine {
@@ -34,7 +37,7 @@ const otherVerbs: readonly string[] = ["up", "down", "build", "pull", "watch", "
 export async function adaptComposeLine(
   words: readonly string[],
   known: KnownFlags,
-  context: FileContext,
+  context: HabitContext,
 ): Promise<readonly string[]> {
   const line = splitLine(words, known);
   if (line === undefined) return words;

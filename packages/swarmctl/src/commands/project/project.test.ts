@@ -194,7 +194,7 @@ test.each<[string, RunOptions, object]>([
 
 describe("a command of Compose that swarmctl lacks", () => {
   const habits = [
-    ...["up", "up -d", "up --build", "up web", "up db", "up -y web host-1", "up --dry-run"],
+    ...["up", "up -d", "up --build", "up web", "up db", "up web host-1", "up --dry-run"],
     "up -d --pull always --remove-orphans --context live",
     "up -d --force-recreate --scale web=3 web",
     "-f live.yaml --env-file live.env up -d --build",
@@ -209,13 +209,13 @@ describe("a command of Compose that swarmctl lacks", () => {
       isReached = true;
       return noHosts.findLocal();
     };
-    await runSwarmctl(line, { hosts: { ...noHosts, findLocal }, ...options });
+    await runSwarmctl(line, { hosts: { ...noHosts, findLocal }, answer: false, ...options });
     return isReached;
   }
 
   test("names the command to use", async () => {
     const others = ["config --services", "-f live.yaml -p blog config", "config -q", "stop -t 1"];
-    const transcript = await transcribe([...habits, ...others], { files });
+    const transcript = await transcribe([...habits, ...others], { files, answer: false });
     await expect(transcript).toMatchFileSnapshot("../../../testdata/compose-habits.txt");
   });
 
@@ -233,6 +233,12 @@ describe("a command of Compose that swarmctl lacks", () => {
     ...["down --yes host-1", "down --purge web", "up --dry-run host-1"],
   ])("is not %s", async (line) => {
     expect(await reachesHost(line)).toBe(true);
+  });
+
+  test("is not a service's name in a script, or if the user says that it is a host", async () => {
+    expect(await reachesHost("up web", { files, answer: undefined })).toBe(true);
+    expect(await reachesHost("up web", { files, answer: true })).toBe(true);
+    expect(await reachesHost("down --yes web")).toBe(true);
   });
 
   test("is not a host's name outside a project", async () => {

@@ -1,12 +1,12 @@
-// The commands of Compose that swarmctl lacks, or has for another purpose. `up` and `down` act on hosts, so they run only
-// if the line cannot be meant for a project.
+// The commands of Compose that swarmctl lacks, or has for another purpose. `up` and `down` act on hosts, so they do not
+// run if the line is meant for a project.
 
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { type CliError, usageError } from "../../base/errors.ts";
 import { withoutFlags } from "../../base/parse/switches.ts";
 import type { FileContext } from "../../stack/load/load-files.ts";
 import { findProject, listServiceKeys } from "../../stack/project/find-project.ts";
-import type { ComposeLine } from "./compose-habits.ts";
+import type { ComposeLine, HabitContext } from "./compose-habits.ts";
 
 /** The flags of Compose's commands that `up` and `down` do not have here. */
 const valuedFlags: readonly string[] = [
@@ -30,7 +30,7 @@ interface Habit extends ComposeLine {
 /** Returns the words to run instead, or undefined to run the line as it is. Throws CliError that names the right command. */
 export async function translateCommand(
   line: ComposeLine,
-  context: FileContext,
+  context: HabitContext,
 ): Promise<readonly string[] | undefined> {
   const { known } = line;
   const valued = new Set([...known.valued, ...valuedFlags]);
@@ -53,8 +53,8 @@ export async function translateCommand(
   );
 }
 
-async function isForProject(habit: Habit, context: FileContext): Promise<boolean> {
-  const { flags, known, project, services } = habit;
+async function isForProject(habit: Habit, context: HabitContext): Promise<boolean> {
+  const { flags, known, project, services, verb } = habit;
   const own = flags.filter((it) => !known.valued.has(it) && !known.switches.has(it));
   if (project.length > 0) return true;
   const isComposes = (flag: string): boolean =>
@@ -65,7 +65,14 @@ async function isForProject(habit: Habit, context: FileContext): Promise<boolean
   if (services.some((word) => /[@:]/.test(word))) return false;
   const keys = await listServiceKeys(context);
   if (keys === undefined) return false;
-  return services.length === 0 || keys.length === 0 || services.some((it) => keys.includes(it));
+  if (services.length === 0) return true;
+  // A file that cannot be read may have any service.
+  const name = services.find((it) => keys.length === 0 || keys.includes(it));
+  // Scripts rely on a name meaning a host, so only a person is asked.
+  const isScripted = flags.includes("-y") || flags.includes("--yes");
+  if (name === undefined || context.confirm === undefined || isScripted) return false;
+  const question = `'swarmctl ${verb}' acts on hosts, not on this project's services. Is ${name} a host?`;
+  return !(await context.confirm(question));
 }
 
 /** Outside a project, a bare `swarmctl config` lists the commands for configs. */

@@ -136,6 +136,13 @@ const uses = {
     handler(addReceiver, "AddReceiver", { name: "ops", format: "json", deployments: true }),
     "the swarm",
   ],
+  "stopped-services": [
+    (api) => {
+      const annotations = { name: "db", labels: label("stopped", "0") };
+      return api.call("CreateService", { spec: { annotations, task: plain, global: {} } });
+    },
+    "service db",
+  ],
   fencing: [service(label("stop-after", "20s")), "service db"],
   "floating-ip": [swarm(label("floating-ip", "192.0.2.10")), "the swarm"],
   readiness: [service(label("health-action", "unroute")), "service db"],
