@@ -8,10 +8,21 @@ import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-clien
 import { FakeEngine } from "../../../packages/swarmctl/src/testing/fake-engine.ts";
 import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { authenticate } from "../../../packages/swarmd/src/core/access/authenticate.ts";
-import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
+import { assert } from "../../../packages/swarmd/src/core/lib/assert.ts";
+import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import {
+  localPrincipal,
+  type Principal,
+} from "../../../packages/swarmd/src/core/model/principal.ts";
+import {
+  type OffboardingContext,
+  offboardUser,
+  planOffboarding,
+} from "../../../packages/swarmd/src/core/offboarding/offboard.ts";
+import type { WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
 import { unwrap } from "../../../packages/swarmd/src/shell/base/refusal-error.ts";
+import { hashOf } from "../../../packages/swarmd/src/shell/identity/join/hash.ts";
 import type { Command } from "./deploy-world.ts";
 import { AnsweringHosts, server } from "./directory-hosts.ts";
 
@@ -22,6 +33,12 @@ export interface TeamCommand extends Partial<Pick<Command, "answer" | "checkout"
   readonly by?: string | undefined;
   readonly environment?: Readonly<Record<string, string>>;
 }
+
+type UserHandler<Request, Response> = (
+  request: Request,
+  tx: WriteTransaction,
+  context: OffboardingContext,
+) => Outcome<Response>;
 
 export class TeamHosts extends AnsweringHosts {
   readonly engine = new FakeEngine();
@@ -39,6 +56,7 @@ export class TeamHosts extends AnsweringHosts {
   /** Changes the labels that a node reports about itself. */
   report(id: string, labels: Readonly<Record<string, string>>): void {
     const node = this.view.get("node", id);
+    assert(node?.description?.engine !== undefined, `${id} must be a node with an engine`);
     const { engine } = node.description;
     const description = {
       ...node.description,
@@ -50,7 +68,9 @@ export class TeamHosts extends AnsweringHosts {
   }
 
   keyOf(name: string): string {
-    return findKeyId(parseCredential(this.credentials.get(name) ?? "").value.key);
+    const credential = parseCredential(this.credentials.get(name) ?? "");
+    assert(credential.ok, `${name} must have a credential`);
+    return findKeyId(credential.value.key);
   }
 
   async attempt(line: string, { by, environment, ...more }: TeamCommand = {}) {
@@ -60,9 +80,11 @@ export class TeamHosts extends AnsweringHosts {
       environment: { ...environment, ...credential },
       openLocalEngine: async () => this.engine,
     };
-    const program = (words, options) =>
-      runSwarmctl(words, { ...options, world: { ...options.world, ...world } });
-    const user = by === undefined ? {} : { user: this.#principal };
+    const program: typeof runSwarmctl = (words, options) =>
+      runSwarmctl(words, { ...options, world: { ...options?.world, ...world } });
+    const principal = this.#principal;
+    assert(principal.kind !== "guest", `${by} must have a valid key`);
+    const user = principal.kind === "user" && { user: principal };
     const result = await this.run({
       line,
       checkout: by ? laptop : server,
@@ -86,21 +108,25 @@ export class TeamHosts extends AnsweringHosts {
     return this.view.find("service", { by: "name", name })[0];
   }
 
-  get #principal() {
+  get #principal(): Principal {
     if (this.#caller === undefined) return localPrincipal;
     return authenticate(this.view, this.keyOf(this.#caller), this.swarm.now);
   }
 
-  protected override extendHandlers(handlers: Handlers): Handlers {
-    const serve = (handler) => (request) => {
+  #serve<Request, Response>(handler: UserHandler<Request, Response>, isForAdmins = true) {
+    return (request: Request): Response => {
       const [principal, wallNow] = [this.#principal, this.swarm.now];
-      if (principal.kind !== "local" && principal.role !== "admin" && handler !== users.whoAmI)
-        throw new RpcError("PERMISSION_DENIED", "permission denied");
-      const context = { ...this.swarm.controlContext(), principal, wallNow };
+      const isAdmin =
+        principal.kind === "user" ? principal.role === "admin" : principal.kind === "local";
+      if (isForAdmins && !isAdmin) throw new RpcError("PERMISSION_DENIED", "permission denied");
+      const context = { ...this.swarm.controlContext(), hash: hashOf, principal, wallNow };
       const outcome = this.swarm.write((tx) => handler(request, tx, context));
       this.swarm.settle();
       return unwrap(outcome);
     };
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
     const withNodes = super.extendHandlers(handlers);
     return {
       ...withNodes,
@@ -116,10 +142,12 @@ export class TeamHosts extends AnsweringHosts {
       async *subscribeLogs() {
         yield { messages: [] };
       },
-      AddUser: serve(users.addUser),
-      ListUsers: serve(users.listUsers),
-      RevokeUser: serve(users.revokeUser),
-      WhoAmI: serve(users.whoAmI),
+      AddUser: this.#serve(users.addUser),
+      ListUsers: this.#serve(users.listUsers),
+      RevokeUser: this.#serve(users.revokeUser),
+      PlanOffboarding: this.#serve(planOffboarding),
+      OffboardUser: this.#serve(offboardUser),
+      WhoAmI: this.#serve(users.whoAmI, false),
     };
   }
 }
