@@ -308,7 +308,7 @@ describe.each(["MAIN", "SIDECAR", "PRE_START", "POST_START", "PRE_STOP"])("a %s 
 });
 
 const adminKinds = words(
-  "barredImages imageWatch joinToken loginRule machine nodeGroup notification openProblem receiver registryLimit retiredRoot user userKey",
+  "barredImages imageWatch joinToken loginRule machine nodeGroup notification offboarding openProblem receiver registryLimit retiredRoot user userKey",
 );
 
 // By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.
