@@ -116,6 +116,9 @@ test("a server that does not speak gRPC is detected", async () => {
 test.each(["cancel", "deadline"])(
   "a stream that is aborted by %s never appears complete",
   async (how) => {
+    // On a busy host, connecting can take longer than the deadline.
+    answer = (stream) => stream.close();
+    await (await open()).end;
     const seen: string[] = [];
     const closed = Promise.withResolvers<void>();
     answer = (stream) => {
