@@ -1,10 +1,16 @@
 // What Prometheus reads of a real manager.
 
 import { getCodec, services } from "@swarmkit/proto";
-import { newBackupStatus, statusRecords } from "@swarmkit/spec/backups";
+import {
+  currentKey,
+  newBackupStatus,
+  newRepository,
+  repositoryRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { putRecord } from "../../../core/records/records.ts";
+import { putRecord, removeRecord } from "../../../core/records/records.ts";
 import { aService } from "../../../testing/builders.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
@@ -131,13 +137,15 @@ test("backups have series only for services that exist", async () => {
     api.add("service", aService({ id: name, spec: { annotations: { name } } }));
   const status = { ...newBackupStatus, schedule: "@hourly", savedAt: 4e12 };
   api.change((tx) => {
+    putRecord(tx, repositoryRecords, currentKey, newRepository);
     putRecord(tx, statusRecords, "good", { ...status, serviceId: "good" });
     putRecord(tx, statusRecords, "bad", { ...status, serviceId: "bad", savedAt: 0, error: "x" });
     putRecord(tx, statusRecords, "new", { ...status, serviceId: "new", savedAt: 5000 });
     putRecord(tx, statusRecords, "removed", status);
   });
   const registry = new Registry();
-  new ServiceMetrics(registry).refresh(api.store.view());
+  const serviceMetrics = new ServiceMetrics(registry);
+  serviceMetrics.refresh(api.store.view());
   expect((await registry.metrics()).match(/^swarm_service_backup.*/gm)?.sort()).toEqual([
     'swarm_service_backup_failing{service="bad"} 1',
     'swarm_service_backup_failing{service="good"} 0',
@@ -146,6 +154,10 @@ test("backups have series only for services that exist", async () => {
     'swarm_service_backup_timestamp_seconds{service="good"} 4000000000',
     'swarm_service_backup_timestamp_seconds{service="new"} 0',
   ]);
+
+  api.change((tx) => removeRecord(tx, repositoryRecords, currentKey));
+  serviceMetrics.refresh(api.store.view());
+  expect(await registry.metrics()).toContain('swarm_service_backup_failing{service="good"} 1');
 });
 
 test("a node without a manager shows zeros", async () => {

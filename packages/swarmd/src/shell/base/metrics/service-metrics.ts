@@ -62,7 +62,7 @@ export class ServiceMetrics {
       ),
       backupFailing: gauge(
         "swarm_service_backup_failing",
-        "Whether a service's scheduled backup has failed, is overdue or has lost its schedule.",
+        "Whether a service's scheduled backup has failed, cannot run, is overdue or has lost its schedule.",
       ),
       omitted: gauge(
         "swarm_manager_omitted_services",
