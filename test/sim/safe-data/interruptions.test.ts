@@ -6,8 +6,14 @@ import { runSequence } from "./sequences.ts";
 test("a task that stops before its start is reported leaves an old copy", async () => {
   const steps =
     "wait 1; safe; files h2 /srv/files; file accept db /a=own roles=none replicas=2 host=h3; file accept web /a=/srv/files:ro; wait 4; file accept web remove; wait 6; file accept web /a=/mnt/share/files:ro; wait 6; write; power-off h1; wait 30; wait 6; after 3 power-off h2; after 28 power-on h2; docker web replicas=3; wait 6; undo; wait 1; file yes web remove; wait 6; writing file accept web /a=/mnt/share/files:ro /b=/srv/files; wait 6; backup web; file accept web /b=own";
-  const { world } = await runSequence({ seed: 422147, steps: steps.split("; ") });
-  expect(world.log.join("\n")).toContain("\n/srv/files h2\n");
+  // Few seeds let the task write on h2, and which ones do changes whenever a deployment draws another ID.
+  for (let seed = 1; seed <= 60; seed += 1) {
+    const { world } = await runSequence({ seed, steps: steps.split("; ") });
+    if (world.disks.read("h2", "/srv/files").length === 1) continue;
+    expect(world.log.join("\n")).toContain("\n/srv/files h2\n");
+    return;
+  }
+  expect.fail("no seed lets the task write on h2");
 });
 
 test("a host that is down at the switch passes its task's anonymous volume on", async () => {
