@@ -119,11 +119,11 @@ class Swarm extends ControlCaller {
     this.serve(addReceiver, getCodec("AddReceiverRequest").create(request), by);
   }
 
-  logIn(sub: string, group: string): string {
+  logIn(sub: string, group: string, more: object = {}): string {
     const keyId = newKey();
     const nonce = `swarmkit:${this.cluster.id}:${keyId}`;
     const person = { sub, email: `${sub}@example.test`, email_verified: true, groups: [group] };
-    const claims = { iss: issuer, aud: "c", iat: testEpoch / 1000, nonce, ...person };
+    const claims = { iss: issuer, aud: "c", iat: testEpoch / 1000, nonce, ...person, ...more };
     this.serve(logInWithToken, { claims, keyId, rule: "", digest: hash });
     return keyId;
   }
@@ -340,6 +340,35 @@ test.each([true, false])(
     swarm.logIn("eve", "ops");
   },
 );
+
+test.each([
+  [true, "eve@example.test", "eve@example.test"],
+  [false, "eve@example.test", undefined],
+  [false, "e.smith", "Eve@example.test"],
+])("an unverified address names a person too (%s, %s, %s)", async (isIn, username, email) => {
+  const swarm = new Swarm();
+  swarm.addRule("ops");
+  const thin = { email, email_verified: undefined, preferred_username: username };
+  if (isIn) swarm.logIn("eve", "ops", thin);
+  for (const _ of ["first", "repeated"]) {
+    const run = await swarm.ctl(`eve@example.test -y${isIn ? "" : " --admin"}`);
+    expect([run.exitCode, swarm.rotations]).toEqual([0, 1]);
+  }
+  expect(() => swarm.logIn("eve", "ops", thin)).toThrow(/has been removed/);
+});
+
+test("the plan shows that a mistyped name matches nobody", async () => {
+  const { swarm } = aTeam();
+  expect((await swarm.ctl("eev --admin --dry-run")).stdout).toContain("no user or current login");
+  expect((await swarm.ctl("eve --admin --dry-run")).stdout).not.toContain("no user or");
+});
+
+test("a removal that is left or abandoned says that backups are disabled", async () => {
+  const { swarm } = aTeam();
+  await swarm.ctl("eve -y");
+  expect(JSON.stringify(detectOffboardings({ state: swarm.view }))).toContain("disabled");
+  expect((await swarm.ctl("eve --forget")).stderr).toContain("backups stay disabled");
+});
 
 test("a deployer's removal rotates nothing, but an administrator of the same name starts over", async () => {
   const swarm = new Swarm();

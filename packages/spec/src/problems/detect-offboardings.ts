@@ -1,7 +1,8 @@
 // Removals that were interrupted, or that wait for an administrator.
 
 import { formatOffboardCommand, offboardingRecords } from "../access/offboarding.ts";
-import { listRecords } from "../swarm-state.ts";
+import { currentKey, repositoryRecords } from "../backups/records.ts";
+import { findRecord, listRecords } from "../swarm-state.ts";
 import { type Verdicts, warning } from "./problem.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
 
@@ -9,9 +10,10 @@ export function detectOffboardings({ state }: SwarmFacts): Verdicts<"offboarding
   const unfinished = [...listRecords(state, offboardingRecords).values()].filter(
     ({ isFinished }) => !isFinished,
   );
-  return unfinished.map(({ name }) =>
+  const isDisabled = findRecord(state, repositoryRecords, currentKey) === undefined;
+  return unfinished.map(({ hadBackups, name }) =>
     warning("offboarding-unfinished", "user", name, `The removal of ${name} is unfinished`, {
-      why: "the swarm may still use keys that this person could have copied",
+      why: `${hadBackups && isDisabled ? "backups are disabled, and " : ""}the swarm may still use keys that this person could have copied`,
       remedy: `run '${formatOffboardCommand(name)}', which shows the remaining steps`,
     }),
   );

@@ -1,7 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
+import { findRecord } from "@swarmkit/proto/records";
 import type { Offboarding } from "@swarmkit/proto/types";
 import { formatOffboardCommand } from "@swarmkit/spec/access";
-import { formatKit, type KitVariables, parseKit } from "@swarmkit/spec/backups";
+import {
+  currentKey,
+  formatKit,
+  type KitVariables,
+  parseKit,
+  repositoryRecords,
+} from "@swarmkit/spec/backups";
 import { accept } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import { decodeText } from "../../base/parse/decode-text.ts";
@@ -82,12 +89,18 @@ async function askFirst({ confirm }: CommandContext, plan: Offboarding): Promise
 }
 
 async function forgetRemoval(context: CommandContext, name: string): Promise<void> {
-  if (await forgetOffboarding(context, name)) return context.write(`${name}\n`);
-  throw new CliError("not-found", {
-    what: `cannot forget the removal of ${name}`,
-    why: "it has not begun",
-    remedy: "omit --forget to remove the person",
-  });
+  const record = await forgetOffboarding(context, name);
+  if (record === undefined)
+    throw new CliError("not-found", {
+      what: `cannot forget the removal of ${name}`,
+      why: "it has not begun",
+      remedy: "omit --forget to remove the person",
+    });
+  context.write(`${name}\n`);
+  if (record.hadBackups && !(await findRecord(context.client, repositoryRecords, currentKey)))
+    context.tell(
+      "Warning: backups stay disabled until you run 'swarmctl backup enable LOCATION'\n",
+    );
 }
 
 function nameKitFile(repositoryId: string): string {

@@ -1,7 +1,12 @@
 // Removes a person. The leader says which step is due and checks its result, so this can stop anywhere and run again.
 import { findRecord, listRecords, removeRecord } from "@swarmkit/proto/records";
 import type { Offboarding, OffboardingRequest, OffboardingStep } from "@swarmkit/proto/types";
-import { offboardingRecords, webName, webVariables } from "@swarmkit/spec/access";
+import {
+  type OffboardingRecord,
+  offboardingRecords,
+  webName,
+  webVariables,
+} from "@swarmkit/spec/access";
 import { currentKey, type KitVariables, repositoryRecords, swarmKey } from "@swarmkit/spec/backups";
 import { CliError } from "../../base/errors.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
@@ -82,14 +87,14 @@ export function isFinished({ steps }: Offboarding): boolean {
   return steps.every(isDone);
 }
 
-/** Ends the problem of an unfinished removal, and lets the person log in again. Returns false if there was none. */
+/** Ends the problem of an unfinished removal, and lets the person log in again. Returns its record, if there was one. */
 export async function forgetOffboarding(
   { client }: CommandContext,
   name: string,
-): Promise<boolean> {
+): Promise<OffboardingRecord | undefined> {
   const [found] = await listRecords(client, offboardingRecords, { fields: { name } });
   if (found !== undefined) await removeRecord(client, found.resource);
-  return found !== undefined;
+  return found?.record;
 }
 
 function isDone({ state }: OffboardingStep): boolean {

@@ -15,7 +15,14 @@ import { receiverRecords } from "../notify/records.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { followIssued, type Issued, listIssued, provenanceOf } from "../users/issued.ts";
-import { identityOf, isSamePerson, isValid, listKeys, type UserContext } from "../users/keys.ts";
+import {
+  identityOf,
+  isNamedAfter,
+  isSamePerson,
+  isValid,
+  listKeys,
+  type UserContext,
+} from "../users/keys.ts";
 import { resolveName } from "../users/users.ts";
 
 /** The record lists their IDs. */
@@ -115,7 +122,7 @@ function findName(
   const current = resolveName(view, { name, mayBeRevoked: true }, context, all);
   if (!current.ok && current.code !== "not-found") return current;
   const earlier = [...listRecords(view, offboardingRecords).values()].flatMap((it) =>
-    it.name.startsWith(`${name}#`) ? it.name : [],
+    isNamedAfter(name, it.name) ? it.name : [],
   );
   const names = [...(current.ok ? [current.value] : []), ...earlier];
   const [first, second] = new Map(names.map((it) => [identityOf(it), it])).values();

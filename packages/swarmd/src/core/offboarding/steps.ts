@@ -46,7 +46,10 @@ export function listSteps(
 ): readonly OffboardingStep[] {
   const { record } = person;
   const isRevoked = person.hasBegun && !hasAccessToRevoke(person);
-  const revoke = `Revoke the access of ${record.name}${record.wasAdmin ? ", and what it has issued" : ""}`;
+  // With --admin, a mistyped name is accepted too.
+  const remark =
+    person.hasBegun || person.hasAccess ? "" : " (no user or current login has this name)";
+  const revoke = `Revoke the access of ${record.name}${remark}${record.wasAdmin ? ", and what it has issued" : ""}`;
   const first = [
     step("access", revoke, at(isRevoked ? "done" : "due")),
     ...replaceKeys(view, person),

@@ -57,11 +57,14 @@ export function identityOf(name: string): string {
   return name.slice(Math.max(0, name.indexOf("#"))).toLowerCase();
 }
 
-/** Whether `user` is the person `name`. An email address stands for every login that has it as a verified one. */
+/** Whether `user` is the person `name`. An email address stands for every login that is named after it. */
 export function isSamePerson(name: string, user: string): boolean {
-  return (
-    identityOf(name) === identityOf(user) || (name.includes("@") && user.startsWith(`${name}#`))
-  );
+  return identityOf(name) === identityOf(user) || (name.includes("@") && isNamedAfter(name, user));
+}
+
+/** Whether `name` is the readable part of a login's name. Many providers do not mark an address as verified. */
+export function isNamedAfter(name: string, user: string): boolean {
+  return [name, toUnverifiedName(name)].some((it) => user.startsWith(`${it}#`));
 }
 
 /** A person's name without a verified address. It must not look like one. */

@@ -137,8 +137,10 @@ export function logInWithToken(
       `the token was issued more than ${tokenAgesMsMax[who] / 60_000} minutes ago; get a new token`,
     );
   const user = nameOf(rule, login);
-  const removed = [...listRecords(tx, offboardingRecords).values()].find(({ name }) =>
-    isSamePerson(name, user),
+  // An unverified address can only shut its own claimant out.
+  const address = textOf(claims["email"]).toLowerCase();
+  const removed = [...listRecords(tx, offboardingRecords).values()].find(
+    ({ name }) => isSamePerson(name, user) || name === address,
   );
   if (removed !== undefined)
     return deny(

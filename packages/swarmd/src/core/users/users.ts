@@ -43,13 +43,13 @@ import {
   describeKey,
   describeOwner,
   identityOf,
+  isNamedAfter,
   isShortLived,
   isValid,
   listKeys,
   registerKey,
   revokeKey,
   sweepKeys,
-  toUnverifiedName,
   type UserContext,
 } from "./keys.ts";
 
@@ -221,8 +221,7 @@ export function resolveName(
   if (findRecord(view, userRecords, name) !== undefined) return succeed(name);
   const isExact = (user: string): boolean =>
     identityOf(user) === identityOf(name) || user.startsWith(`${name}#`);
-  const isNamed = (user: string): boolean =>
-    isExact(user) || user.startsWith(`${toUnverifiedName(name)}#`);
+  const isNamed = (user: string): boolean => isExact(user) || isNamedAfter(name, user);
   const loggedIn = listKeys(view).flatMap(([id, { user }]) =>
     isNamed(user) && isValid(view, id, context.wallNow) ? user : [],
   );
