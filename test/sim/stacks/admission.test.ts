@@ -19,6 +19,7 @@ import {
   directoryRecords,
   homeRecords,
 } from "../../../packages/spec/src/local-data/directories.ts";
+import { claimKey, claimRecords, newClaim } from "../../../packages/spec/src/records/index.ts";
 import { escapeKey } from "../../../packages/spec/src/records/record-kind.ts";
 import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
 import { listAccepted } from "../../../packages/swarmd/src/core/audit/describe-request.ts";
@@ -32,6 +33,7 @@ import { sendToDockerApi } from "./docker-requests.ts";
 
 const changePassword = "service update -d db --env-add POSTGRES_PASSWORD=new";
 const inShop = "--label com.docker.stack.namespace=shop";
+const loan = { ...newClaim, kind: "mount", name: "@all:/srv/lent", stack: "shop", isLent: true };
 const putHome = (tx) =>
   putRecord(tx, homeRecords, "shop", {
     nodeId: "node-1",
@@ -122,6 +124,12 @@ const cases = {
     ),
   },
   "arbitrary-engine": { steps: [create("--bind /var/run/docker.sock:/var/run/docker.sock")] },
+  "path-below-loan": {
+    steps: [
+      (tx) => putRecord(tx, claimRecords, claimKey(loan), loan),
+      create("--bind /srv/lent/inner:/data"),
+    ],
+  },
   "invalid-setting": { steps: [create("--label swarmkit.ts.update-canary=many")] },
   "unusable-auto-update": { steps: [create("--auto-update")] },
   "unsaved-auto-update": {

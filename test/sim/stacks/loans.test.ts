@@ -1,9 +1,11 @@
 // What a deployer can and cannot do with the bind mounts and devices that an administrator has lent.
 import { beforeAll, expect, test } from "vitest";
 import { taskMarkers } from "../../../packages/spec/src/labels.ts";
-import { listLoans } from "../../../packages/spec/src/loans/index.ts";
+import { listLoans, parseLoan, toLoanClaim } from "../../../packages/spec/src/loans/index.ts";
+import { claimKey, claimRecords } from "../../../packages/spec/src/records/index.ts";
 import { CliError } from "../../../packages/swarmctl/src/base/errors.ts";
 import { checkTaskAccess } from "../../../packages/swarmd/src/core/access/service-rules.ts";
+import { createResource } from "../../../packages/swarmd/src/core/control/resources.ts";
 import { aStackService, aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { server } from "./directory-hosts.ts";
 import { sendToDockerApi } from "./docker-requests.ts";
@@ -186,7 +188,7 @@ test.each([
 test.each([
   [`mount/node-2:${data}/sub`, "stack shop can replace it with a symbolic link"],
   [`device/@all:${data}/disk`, "stack shop can replace it with a symbolic link"],
-  ["mount/node-2:/srv/shop", `stack shop uses ${data}`],
+  ["mount/node-2:/srv/shop", `service shop_web uses ${data}`],
   ["mount/node-1:/a mount/node-1:/a/b:ro", "stack other uses /a/b"],
   ["mount/node-1:/srv/{{.Node.ID}}", "not a plain absolute path"],
   ["mount/node-1:/srv/../etc", "not a plain absolute path"],
@@ -313,6 +315,15 @@ test("only the answer y lends what an administrator's deployment adds", async ()
   );
 });
 
+test("the plan offers a new device too", async () => {
+  const hosts = await start("--mounts");
+  await hosts.must(deploy, {
+    ...project({ web: { ...web, devices: ["/dev/dri"] } }),
+    answer: true,
+  });
+  expect(listLoans(hosts.view).at(-1)).toMatchObject({ source: "/dev/dri", nodes: "node-2" });
+});
+
 test("a variable that a deployer has stored gets no loan from an administrator's deployment", async () => {
   const hosts = await start("--mounts");
   await hosts.must("cluster update --defaults safe");
@@ -323,10 +334,56 @@ test("a variable that a deployer has stored gets no loan from an administrator's
   expect([listLoans(hosts.view), hosts.service("shop_agent")]).toEqual([before, undefined]);
 });
 
+test("an administrator's change that nodes would reject leaves the service running", async () => {
+  const hosts = await start("--mounts");
+  const before = hosts.service("shop_web").spec;
+  const nested = { ...web, volumes: [...web.volumes, "./data/uploads:/uploads"] };
+  const inner = `--mount-add type=bind,source=${data}/uploads,target=/x,readonly`;
+  for (const line of [`${deploy} --lenient`, `service update -d ${inner} shop_web`]) {
+    const { stderr } = await hosts.attempt(line, project({ web: nested }));
+    expect(stderr).toContain(`${data}/uploads, which is below`);
+    expect(hosts.service("shop_web").spec).toEqual(before);
+  }
+  const elsewhere = `--constraint node.hostname!=node-2 ${inner.replace("-add", "")}`;
+  await hosts.must(`service create -d --name other ${elsewhere} nginx`);
+});
+
+test("no client can lend a directory while a service can still start with a path below it", async () => {
+  const hosts = new TeamHosts();
+  await hosts.must(deploy, project({ web: { ...web, volumes: ["./data/uploads:/data"] } }));
+  await hosts.must("user add ci --role deployer --stack shop");
+  const obstacle = `service shop_web uses ${data}/uploads`;
+  const claim = toLoanClaim({ ...parseLoan(`mount/@all:${data}`).value, stack: "shop" });
+  const annotations = claimRecords.write(claimKey(claim), claim);
+  const lend = (tx) =>
+    createResource({ annotations, kind: claimRecords.kind }, tx, hosts.swarm.controlContext());
+  expect(hosts.swarm.write(lend).message).toContain(obstacle);
+  // The deployment can fail, and return to the inner path.
+  const next = { ...project({ web }), answer: true };
+  expect(await hosts.must(`${deploy} --lenient --detach`, next)).toContain(obstacle);
+  expect(listLoans(hosts.view)).toEqual([]);
+  await hosts.wait(20_000);
+  await hosts.must("stack lend shop --mounts");
+});
+
+test("the project's own directory gives root, because it has the files that root deploys", async () => {
+  const hosts = new TeamHosts();
+  await hosts.must(deploy, project({ web: { ...web, volumes: [".:/app", "./conf:/conf:ro"] } }));
+  const output = await hosts.must("stack lend shop --mounts");
+  expect(output).toContain("root access");
+  expect(listLoans(hosts.view)).toMatchObject([{ source: "/srv/shop/conf" }]);
+  const lend = async () => (await hosts.attempt(findCommand(output))).output;
+  expect(await lend()).toContain("service shop_web uses /srv/shop/conf");
+  await hosts.must(deploy, project({ web: { ...web, volumes: [".:/app"] } }));
+  await hosts.must(/'swarmctl (stack release [^']+)'/.exec(await lend())?.[1]);
+  expect(await lend()).toMatch(/^mount\/node-2:\/srv\/shop\n.*root access/);
+});
+
 test("a node mounts nothing below a lent directory, until its ended loan is released too", async () => {
   const hosts = await start("--mounts");
   const create = async (name: string) => {
-    const mount = `--mount type=bind,source=${data}/sub,target=/x,readonly`;
+    // The leader sees through a template no more than through a link.
+    const mount = `--label at=data --mount type=bind,source=/srv/shop/{{.Service.Labels.at}}/sub,target=/x,readonly`;
     await hosts.must(
       `service create -d --name ${name} --constraint node.id==node-2 ${mount} nginx`,
     );

@@ -22,6 +22,7 @@ import {
   findWritersAtOldHome,
 } from "./home-rules.ts";
 import { findUnsavedAutoUpdate, findUnusableAutoUpdate } from "./image-rules.ts";
+import { findPathsBelowLoans } from "./loan-rules.ts";
 import { findVolumesOfRuns } from "./lost-anonymous.ts";
 import { findHalfSharedVolumes } from "./member-rules.ts";
 import type {
@@ -134,6 +135,12 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A service is removed while a restore has replaced only a part of its data",
     refuses: "always",
     removedService: findUnfinishedRestore,
+  },
+  "path-below-loan": {
+    summary: "A service would use a path below a writable directory that is lent to a stack",
+    refuses: "always",
+    key: "volumes",
+    service: findPathsBelowLoans,
   },
   "swapped-directory": {
     summary:

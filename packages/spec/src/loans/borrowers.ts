@@ -28,7 +28,7 @@ import {
   type Loan,
   type LoanTerms,
   listLoans,
-  namesOneHost,
+  mayBeOn,
   parseLoan,
   readConstraints,
 } from "./loans.ts";
@@ -50,7 +50,9 @@ export function findLoanFault(
 ): string | undefined {
   const what = use.kind === "mount" ? "a bind mount" : "a device";
   const node = findOnlyNode(state, borrower, use);
-  const outer = findOuterLoan(state, use.source, node);
+  const outer = listLoans(state).find(
+    (it) => canRedirect(it, use.source) && mayBeOn(state, it, node),
+  );
   if (outer !== undefined)
     return `${what} below ${outer.source} cannot be lent, because a container can replace it with a symbolic link, so mount ${outer.source} itself or use a path outside it`;
   if (findLoan(state, borrower, use) === undefined)
@@ -74,16 +76,6 @@ export function findLoan(state: SwarmState, borrower: Borrower, use: HostUse): L
 
 function listCovering(state: SwarmState, { stack }: Borrower, use: HostUse): readonly Loan[] {
   return listLoans(state).filter((it) => it.stack === stack && !it.isEnded && isCovered(use, it));
-}
-
-/** Returns a loan of any stack that could redirect the path. Without a node, the path may be on any. */
-function findOuterLoan(state: SwarmState, path: string, node: Node | undefined): Loan | undefined {
-  return listLoans(state).find((it) => canRedirect(it, path) && mayBeOn(state, it, node));
-}
-
-/** A node may have had other labels earlier, so only a loan for another host is ruled out. */
-export function mayBeOn(state: SwarmState, loan: Loan, node: Node | undefined): boolean {
-  return node === undefined || !namesOneHost(loan) || isLentOn(state, loan, node);
 }
 
 /** Returns the narrowest loan that covers the use wherever the service can run. Undefined if no loan can name it. */
@@ -117,7 +109,7 @@ function adviseLoan(state: SwarmState, borrower: Borrower, use: HostUse): string
   if (elsewhere.includes(terms.nodes))
     return `${where}, so add the constraint node.hostname==${terms.nodes}`;
   const command = formatLendCommand(borrower.stack, [terms]);
-  const warning = givesRoot(use) ? ", which gives the stack's deployers root" : "";
+  const warning = givesRoot(state, use) ? ", which gives the stack's deployers root" : "";
   return `${where}, and an administrator can lend it with '${command}'${warning}`;
 }
 

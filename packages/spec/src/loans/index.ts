@@ -5,7 +5,6 @@ export {
   findLoan,
   findLoanFault,
   findOnlyNode,
-  mayBeOn,
   proposeLoan,
 } from "./borrowers.ts";
 export {
@@ -18,8 +17,8 @@ export {
 } from "./host-uses.ts";
 export {
   admitsLinks,
-  canRedirect,
   everyNode,
+  findLentNode,
   formatLendCommand,
   formatLoan,
   isHostUseKind,
@@ -27,8 +26,11 @@ export {
   type LoanTerms,
   listLoans,
   loansMax,
+  mayBeOn,
   namesOneHost,
   parseLoan,
+  readLoan,
   toLoanClaim,
 } from "./loans.ts";
+export { findObstacle } from "./nesting.ts";
 export { givesRoot } from "./root-access.ts";

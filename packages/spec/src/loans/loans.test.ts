@@ -42,14 +42,14 @@ test.each([
     [`${home}/shop/data`, false],
   ]),
 ])("a mount of %s gives root: %s", (path, isRoot) => {
-  expect(givesRoot(parseLoan(`mount/a:${path}`).value)).toBe(isRoot);
+  expect(givesRoot(toSwarmState({}), parseLoan(`mount/a:${path}`).value)).toBe(isRoot);
 });
 
 test.each([
   ...["/dev", "/dev/mem", "/dev/sda1", "/dev/nvme0n1", "/dev/disk/by-id/x"].map((it) => [it, true]),
   ...["/dev/ttyUSB0", "/dev/dri", "/dev/video0", "nvidia.com/gpu=0"].map((it) => [it, false]),
 ])("the device %s gives root: %s", (path, isRoot) => {
-  expect(givesRoot(parseLoan(`device/a:${path}`).value)).toBe(isRoot);
+  expect(givesRoot(toSwarmState({}), parseLoan(`device/a:${path}`).value)).toBe(isRoot);
 });
 
 test.each([

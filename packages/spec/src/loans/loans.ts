@@ -111,12 +111,14 @@ export function toLoanClaim(loan: Loan): Claim {
   return { ...newClaim, kind, name, stack, objectId, isManual: true, isLent: !isEnded };
 }
 
-/** A claim with terms that this release does not know lends nothing. */
+/** Returns undefined for any other claim. One with terms that this release does not know lends nothing. */
+export function readLoan({ isLent, kind, name, objectId, stack }: Claim): Loan | undefined {
+  const terms = parseLoan(`${kind}/${name}`);
+  return terms.ok ? { ...terms.value, stack, nodeId: objectId, isEnded: !isLent } : undefined;
+}
+
 const readLoans = cacheByIdentity((resources: readonly Resource[]): readonly Loan[] =>
-  resources.map(claimRecords.read).flatMap(({ isLent, kind, name, objectId, stack }) => {
-    const terms = parseLoan(`${kind}/${name}`);
-    return terms.ok ? [{ ...terms.value, stack, nodeId: objectId, isEnded: !isLent }] : [];
-  }),
+  resources.flatMap((it) => readLoan(claimRecords.read(it)) ?? []),
 );
 
 /** Returns the loans of all stacks, including the ended ones. */
@@ -124,12 +126,24 @@ export function listLoans(state: SwarmState): readonly Loan[] {
   return hostUseKinds.flatMap((kind) => readLoans(findResources(state, claimRecords, `${kind}/`)));
 }
 
+/** Returns undefined unless the loan names one host, which is in the swarm. */
+export function findLentNode(
+  state: SwarmState,
+  loan: LoanTerms & Partial<Pick<Loan, "nodeId">>,
+): Node | undefined {
+  if (!namesOneHost(loan)) return undefined;
+  const host = { nodeId: loan.nodeId ?? "", hostname: loan.nodes };
+  return state.get("node", host.nodeId) ?? findHost(state.find("node", { by: "all" }), host);
+}
+
 export function isLentOn(state: SwarmState, loan: Loan, node: Node): boolean {
-  if (loan.nodes === everyNode) return true;
-  if (!namesOneHost(loan)) return nodeMatches(readConstraints(loan.nodes) ?? [], node);
-  const host = { nodeId: loan.nodeId, hostname: loan.nodes };
-  const lent = state.get("node", host.nodeId) ?? findHost(state.find("node", { by: "all" }), host);
-  return lent?.id === node.id;
+  if (namesOneHost(loan)) return findLentNode(state, loan)?.id === node.id;
+  return loan.nodes === everyNode || nodeMatches(readConstraints(loan.nodes) ?? [], node);
+}
+
+/** A node may have had other labels earlier, so only a loan for another host is ruled out. */
+export function mayBeOn(state: SwarmState, loan: Loan, node: Node | undefined): boolean {
+  return node === undefined || !namesOneHost(loan) || isLentOn(state, loan, node);
 }
 
 /** Whether a stack's containers can have planted links below the path. Root would not need them. */

@@ -1,5 +1,6 @@
 // Recognizes the well-known paths and devices that give root on a host. No list can be complete.
-import { isWithin } from "../local-data/directories.ts";
+import { containsHome, isWithin } from "../local-data/directories.ts";
+import type { SwarmState } from "../swarm-state.ts";
 import { type HostUse, isWritableMount } from "./host-uses.ts";
 
 /** Reading these is enough: they have sockets, which a read-only mount does not protect, or keys. */
@@ -21,10 +22,12 @@ const removableMedia = "/run/media";
 const rawDevice =
   /^\/dev(\/(block|disk|mapper)(\/.*)?|\/(k?mem|port|root|(dm-|loop|md|mmcblk|nbd|nvme|sg)\d.*|(h|s|v|xv)d[a-z]+\d*))?$/;
 
-export function givesRoot(use: HostUse): boolean {
+export function givesRoot(state: SwarmState, use: HostUse): boolean {
   const { kind, source } = use;
   if (kind === "device") return rawDevice.test(source);
   if ([engineSocket, sharedDirectory, userSettings].some((it) => it.test(source))) return true;
+  // An administrator deploys the Compose files that are there.
+  if (isWritableMount(use) && containsHome(state, source)) return true;
   if (isWithin(source, removableMedia)) return false;
   const paths = isWritableMount(use) ? [...secretPaths, ...systemPaths] : secretPaths;
   return paths.some((path) => isWithin(source, path) || isWithin(path, source));

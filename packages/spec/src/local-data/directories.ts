@@ -325,6 +325,11 @@ export function findHome(state: SwarmState, stack: string | undefined): StackHom
   return stack ? findRecord(state, homeRecords, stack) : undefined;
 }
 
+export function containsHome(state: SwarmState, path: string): boolean {
+  const homes = [...listRecords(state, homeRecords).values()];
+  return homes.some(({ directory }) => directory !== "" && isWithin(directory, path));
+}
+
 /** Returns the home of the service's stack, if the service must run there. */
 export function findHomeOf(
   state: SwarmState,

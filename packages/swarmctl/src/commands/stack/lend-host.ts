@@ -3,6 +3,7 @@
 import { toHostName } from "@swarmkit/spec/directories";
 import { judgeFirstUse } from "@swarmkit/spec/features";
 import {
+  findObstacle,
   formatLendCommand,
   formatLoan,
   type Loan,
@@ -21,7 +22,6 @@ import { printFindings } from "../../operations/print-findings.ts";
 import {
   addToHome,
   describeRootAccess,
-  findObstacle,
   listLacking,
   loadLoanRecords,
   recordLoan,
@@ -45,26 +45,25 @@ export async function lendHost(
 ): Promise<void> {
   throwFirstError(judgeFirstUse(present.nodes, "loans"));
   const state = toLoanState(present, await loadLoanRecords(context));
-  const named = await Promise.all(ids.map((id) => readLoan(context, state, stack, id)));
+  const named = await Promise.all(ids.map((id) => resolveLoan(context, state, stack, id)));
   const used = includesUsed ? listUsed(context, state, present, stack, named) : [];
   const loans = [...named, ...used];
-  const specs = present.services.map(({ spec }) => spec);
   for (const loan of loans) {
-    const obstacle = findObstacle(state, specs, loan, loans);
+    const obstacle = findObstacle(state, loan, loans);
     if (obstacle)
       throw new CliError("failed", { what: `cannot lend ${formatLoan(loan)}`, ...obstacle });
   }
   for (const loan of loans) {
     await recordLoan(context, loan);
     context.write(`${toPrintable(formatLoan(loan))}\n`);
-    const reason = describeRootAccess(loan);
+    const reason = describeRootAccess(state, loan);
     const remedy = "if you do not trust them with that, take it back with 'swarmctl stack release'";
     if (reason !== undefined) printFindings(context, [{ reason, remedy }]);
   }
-  await addToHome(context, state, specs, stack, loans);
+  await addToHome(context, state, stack, loans);
 }
 
-async function readLoan(
+async function resolveLoan(
   context: CommandContext,
   state: SwarmState,
   stack: string,
@@ -102,11 +101,11 @@ function listUsed(
     (loan) => !named.map(formatLoan).includes(formatLoan(loan)),
   );
   for (const loan of lacking) {
-    const root = describeRootAccess(loan);
+    const root = describeRootAccess(state, loan);
     if (root === undefined) continue;
     const remedy = `to lend it anyway, run '${formatLendCommand(stack, [loan])}'`;
     printFindings(context, [{ reason: `${root}, so it was not lent`, remedy }]);
   }
   if (lacking.length + named.length === 0) context.tell(`Stack ${stack} needs no further loans\n`);
-  return lacking.filter((loan) => describeRootAccess(loan) === undefined);
+  return lacking.filter((loan) => describeRootAccess(state, loan) === undefined);
 }

@@ -7,7 +7,7 @@ import {
   updateRecord,
 } from "@swarmkit/proto/records";
 import { driverOf, isIngress, overlayDriver } from "@swarmkit/spec";
-import { admitsLinks, formatLoan, isHostUseKind, parseLoan } from "@swarmkit/spec/loans";
+import { admitsLinks, formatLoan, isHostUseKind, parseLoan, readLoan } from "@swarmkit/spec/loans";
 import { type Claim, claimKey, claimRecords, isObjectKind, newClaim } from "@swarmkit/spec/records";
 import { seriesOf, stackOf } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -146,9 +146,8 @@ function normalizeId(id: string): string {
 
 /** A directory that a stack could write to may have its links, so it stays guarded until a second release. */
 function isRemembered(claim: Claim): boolean {
-  if (!isHostUseKind(claim.kind)) return true;
-  const terms = parseLoan(idOf(claim));
-  return claim.isLent && terms.ok && admitsLinks(terms.value);
+  const loan = readLoan(claim);
+  return loan ? !loan.isEnded && admitsLinks(loan) : !isHostUseKind(claim.kind);
 }
 
 function describeEnd(claim: Claim): string {

@@ -1,11 +1,11 @@
-// Finds, checks and records the loans of a host's paths and devices. The leader and the nodes enforce them.
+// Finds and records the loans of a host's paths and devices. The leader and the nodes enforce them.
 
 import { findRecord, listResources, putRecord } from "@swarmkit/proto/records";
 import type { Node, Resource, ServiceSpec } from "@swarmkit/proto/types";
 import { findHome, findHost, isWithin } from "@swarmkit/spec/directories";
 import {
-  canRedirect,
   everyNode,
+  findLentNode,
   findLoan,
   findOnlyNode,
   formatLoan,
@@ -15,17 +15,12 @@ import {
   type LoanTerms,
   listHostPaths,
   listHostUses,
-  listLoans,
-  mayBeOn,
   namesOneHost,
   proposeLoan,
   toLoanClaim,
 } from "@swarmkit/spec/loans";
-import { formatShellLine } from "@swarmkit/spec/parse";
 import { claimKey, claimRecords } from "@swarmkit/spec/records";
-import { stackOf } from "@swarmkit/spec/stack";
 import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
-import type { ErrorParts } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { listHomes, replaceHome } from "../home/home-records.ts";
 import type { Present } from "../present.ts";
@@ -38,8 +33,11 @@ export async function loadLoanRecords(context: CommandContext): Promise<readonly
   return (await Promise.all([listResources(context.client, prefixes), listHomes(context)])).flat();
 }
 
-export function toLoanState({ nodes }: Present, records: readonly Resource[]): SwarmState {
-  return toSwarmState({ node: nodes, resource: records });
+export function toLoanState(
+  { nodes, services }: Present,
+  records: readonly Resource[],
+): SwarmState {
+  return toSwarmState({ node: nodes, service: services, resource: records });
 }
 
 /** Returns the loans that a deployer would need for the specs, and lacks. */
@@ -65,63 +63,6 @@ export function toLoan(state: SwarmState, stack: string, terms: LoanTerms, node?
   return { ...terms, stack, nodeId: named?.id ?? "", isEnded: false };
 }
 
-function findLentNode(state: SwarmState, loan: LoanTerms & Partial<Loan>): Node | undefined {
-  const host = { nodeId: loan.nodeId ?? "", hostname: loan.nodes };
-  return namesOneHost(loan) ? findHost(state.find("node", { by: "all" }), host) : undefined;
-}
-
-/** Returns why nodes would reject tasks once the loan exists. `batch` has the loans that are made together. */
-export function findObstacle(
-  state: SwarmState,
-  specs: readonly ServiceSpec[],
-  loan: Loan,
-  batch: readonly Loan[],
-): Omit<ErrorParts, "what"> | undefined {
-  const node = findLentNode(state, loan);
-  const others = [...listLoans(state), ...batch].filter((it) => mayBeOn(state, it, node));
-  const outer = others.find((it) => canRedirect(it, loan.source));
-  if (outer !== undefined) {
-    const release = formatShellLine([
-      "swarmctl",
-      "stack",
-      "release",
-      outer.stack,
-      formatLoan(outer),
-    ]);
-    return {
-      why: `stack ${outer.stack} can replace it with a symbolic link, because it is below ${outer.source}`,
-      remedy: outer.isEnded
-        ? `stop the containers that mount ${outer.source}, check it for links, and run '${release}'`
-        : `mount only ${outer.source}, or move the inner path out of it`,
-    };
-  }
-  const inner = [
-    ...others
-      .filter(({ isEnded }) => !isEnded)
-      .map(({ source, stack }) => [`stack ${stack}`, source] as const),
-    ...specs.flatMap((spec) => listPathsOn(state, spec, node)),
-  ].find(([, path]) => canRedirect(loan, path));
-  return (
-    inner && {
-      why: `${inner[0]} uses ${inner[1]}, which the stack could then replace with a symbolic link`,
-      remedy: `mount only ${loan.source}, or move the inner path out of it`,
-    }
-  );
-}
-
-function listPathsOn(
-  state: SwarmState,
-  spec: ServiceSpec,
-  node: Node | undefined,
-): readonly (readonly [user: string, path: string])[] {
-  const borrower = { stack: stackOf({ spec }) ?? "", spec };
-  return listHostPaths(spec.task).flatMap((source) => {
-    const own = findOnlyNode(state, borrower, { kind: "mount", source, options: [] });
-    const isApart = node !== undefined && own !== undefined && own.id !== node.id;
-    return isApart ? [] : [[`service ${spec.annotations.name}`, source] as const];
-  });
-}
-
 export function describeLoan({ kind, nodes, options, source }: LoanTerms): string {
   const where =
     nodes === everyNode ? "every node" : nodes.includes("=") ? `the nodes with ${nodes}` : nodes;
@@ -131,8 +72,8 @@ export function describeLoan({ kind, nodes, options, source }: LoanTerms): strin
 }
 
 /** Returns undefined for a loan that is not known to give root. */
-export function describeRootAccess(loan: Loan): string | undefined {
-  if (!givesRoot(loan)) return undefined;
+export function describeRootAccess(state: SwarmState, loan: Loan): string | undefined {
+  if (!givesRoot(state, loan)) return undefined;
   return `${describeLoan(loan)} gives every deployer of ${loan.stack} root access to the host, and on a manager to the whole swarm`;
 }
 
@@ -146,7 +87,6 @@ export async function recordLoan({ client }: CommandContext, loan: Loan): Promis
 export async function addToHome(
   context: CommandContext,
   state: SwarmState,
-  specs: readonly ServiceSpec[],
   stack: string,
   loans: readonly Loan[],
 ): Promise<void> {
@@ -154,7 +94,8 @@ export async function addToHome(
   const node = home && findHost(state.find("node", { by: "all" }), home);
   if (!home?.directory || node === undefined) return;
   // A service that mounts the path already must stay where it is.
-  const known = [...home.paths, ...specs.flatMap(({ task }) => listHostPaths(task))];
+  const services = state.find("service", { by: "all" });
+  const known = [...home.paths, ...services.flatMap(({ spec }) => listHostPaths(spec.task))];
   const added = loans
     .filter(({ kind, nodeId }) => kind === "mount" && nodeId === node.id)
     .map(({ source }) => source)

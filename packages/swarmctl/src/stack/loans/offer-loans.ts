@@ -1,20 +1,24 @@
 // Asks an administrator whether to lend the bind mounts and devices that a deployment adds to a stack with deployers.
 // Nothing but an answer lends them: the files may be a deployer's.
 
-import type { ServiceSpec } from "@swarmkit/proto/types";
 import { judgeFirstUse } from "@swarmkit/spec/features";
-import { formatLendCommand, formatLoan, type Loan, listHostUses } from "@swarmkit/spec/loans";
-import { stackOf } from "@swarmkit/spec/stack";
+import {
+  findObstacle,
+  formatLendCommand,
+  formatLoan,
+  type Loan,
+  listHostUses,
+} from "@swarmkit/spec/loans";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Prepared } from "../check/plan-and-check.ts";
 import { withHome } from "../home/home-records.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
+import { ofStack } from "../present.ts";
 import {
   describeLoan,
   describeRootAccess,
-  findObstacle,
   listLacking,
   loadLoanRecords,
   recordLoan,
@@ -33,20 +37,18 @@ export async function offerLoans(
   if (judgeFirstUse(input.present.nodes, "loans").length > 0) return;
   if (!(await hasDeployers(context, stack))) return;
   const records = await loadLoanRecords(context);
-  const deployed = input.present.services.map(({ spec }) => spec);
-  const isOwn = (spec: ServiceSpec): boolean => stackOf({ spec }) === stack;
+  const deployed = ofStack(input.present.services, stack).map(({ spec }) => spec);
   // What the stack already lacks has been declined, or taken back.
-  const old = listLacking(toLoanState(input.present, records), stack, deployed.filter(isOwn));
+  const old = listLacking(toLoanState(input.present, records), stack, deployed);
   const state = toLoanState(input.present, withHome(records, stack, input.home));
   const added = listLacking(state, stack, planned).filter(
     (loan) => !old.map(formatLoan).includes(formatLoan(loan)),
   );
-  const specs = [...deployed.filter((spec) => !isOwn(spec)), ...planned];
   const note = (text: string): void => context.tell(`Note: ${toPrintable(text)}\n`);
   const offered: Loan[] = [];
   for (const loan of added) {
-    const obstacle = findObstacle(state, specs, loan, added);
-    const root = describeRootAccess(loan);
+    const obstacle = findObstacle(state, loan, added, planned);
+    const root = describeRootAccess(state, loan);
     const lack = `deployers cannot change the services that use ${loan.source}`;
     if (obstacle) note(`${lack}, and it cannot be lent: ${obstacle.why}; ${obstacle.remedy}`);
     else if (root === undefined) offered.push(loan);
