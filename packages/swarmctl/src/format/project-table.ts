@@ -13,10 +13,9 @@ import {
 } from "@swarmkit/spec";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { isInOvertime, isUnhealthy } from "@swarmkit/spec/health";
-import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { findNextRun, isCronJob } from "@swarmkit/spec/releases";
 import { nodeName } from "./names.ts";
-import { formatPorts } from "./rows/ports.ts";
+import { formatPorts, isLoopbackPort } from "./rows/ports.ts";
 import { toWord } from "./rows/row.ts";
 import type { Table } from "./table.ts";
 import { formatAgo, formatRelative, formatSpan, newestFirst, toMs } from "./time.ts";
@@ -132,18 +131,8 @@ function listAddresses({ endpoint, spec }: Service, task: Task): readonly string
   // A node reports the ports that it has chosen itself.
   const reported = task.status.portStatus?.ports ?? [];
   const own = reported.length > 0 ? reported : (task.endpoint?.ports ?? []).filter(isOnHost);
-  const loopback = readPolicy(loopbackPortsPolicy, { annotations: task.serviceAnnotations });
-  const { local = [], open = [] } = Object.groupBy(
-    own,
-    ({ protocol, publishedPort, targetPort }) =>
-      loopback.some(
-        (it) =>
-          it.protocol === protocol &&
-          it.targetPort === targetPort &&
-          [0, publishedPort].includes(it.publishedPort),
-      )
-        ? "local"
-        : "open",
+  const { local = [], open = [] } = Object.groupBy(own, (port) =>
+    isLoopbackPort({ annotations: task.serviceAnnotations }, port) ? "local" : "open",
   );
   return [
     formatPorts([...(endpoint?.ports ?? []).filter((it) => !isOnHost(it)), ...open]),

@@ -1,5 +1,6 @@
-import type { PortConfig } from "@swarmkit/proto/types";
+import type { PortConfig, ServiceSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import { isSamePort, loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 
 /** Consecutive published ports that map to one target port or to consecutive ones. */
 interface Span {
@@ -23,6 +24,13 @@ export function formatPorts(ports: readonly PortConfig[]): string {
     } else spans.push({ first: port, last: port });
   }
   return spans.map(formatSpan).join(", ");
+}
+
+/** The policy has no published port where the node chooses one. */
+export function isLoopbackPort(spec: Pick<ServiceSpec, "annotations">, port: PortConfig): boolean {
+  return readPolicy(loopbackPortsPolicy, spec).some(
+    (it) => isSamePort(it, port) || isSamePort(it, { ...port, publishedPort: 0 }),
+  );
 }
 
 function continues({ first, last }: Span, next: PortConfig): boolean {
