@@ -33,6 +33,9 @@ class Shop extends DeployWorld {
   /** Simulates a manager that does not know the request. */
   refusesPulls = false;
   pullRequests = 0;
+  /** Replaces the usual services. */
+  services: object | undefined;
+  readonly builtImages: string[] = [];
   readonly #engine = new FakeEngine();
   readonly #blobs = new Set<string>();
   readonly #timers: { dueMs: number; resolve: (value: undefined) => void }[] = [];
@@ -44,6 +47,11 @@ class Shop extends DeployWorld {
     };
     super(1, [{ id: "host-1", engineLabels }]);
     for (const agent of this.swarm.agents.values()) {
+      const exit = agent.exit.bind(agent);
+      agent.exit = (id, state) => {
+        agent.setError(id, "task: non-zero exit (1)");
+        exit(id, state);
+      };
       agent.enter = ({ serviceAnnotations: { name } }, state) =>
         name === "shop_db" && state === "READY" ? this.#pass(4000) : undefined;
     }
@@ -78,6 +86,7 @@ class Shop extends DeployWorld {
     const engine: LocalEngine = {
       save: () => this.#engine.save(),
       build: async (command, { onOutput }) => {
+        this.builtImages.push(/--tag=(\S+)/.exec(command.words.join(" "))?.[1] ?? "");
         onOutput?.(`${steps.join("\n")}\n\u001b[91m10%\r100%\u001b[0m\r\n\u001b]0;title\u0007\n`);
         if (this.buildMs > 0) await this.#pass(this.buildMs);
         if (!this.isBuildBroken) return await this.#engine.build(command);
@@ -85,7 +94,11 @@ class Shop extends DeployWorld {
         throw new CliError("failed", { what: "", why, remedy: "fix the build and deploy again" });
       },
     };
-    const files = toFiles(web);
+    const { services } = this;
+    const files = {
+      ...toFiles(web),
+      ...(services && { "compose.yaml": JSON.stringify({ services }) }),
+    };
     return await this.run({
       line,
       files,
@@ -160,6 +173,35 @@ test.each([
   ["--dry-run", /^(?![✔✘!])/],
 ])("with %s, the last line matches %s", async (flag, pattern) => {
   expect(lastLine(await show(new Shop(), built, `stack deploy ${flag}`))).toMatch(pattern);
+});
+
+test("the last line speaks only of the services that were named", async () => {
+  const shop = await deployed(pulled);
+  const deploy = async (line: string) => lastLine(await show(shop, "image: shop:2", line));
+  expect(await deploy("deploy db")).toMatch(/^✔ Service shop_db is up to date \([^:]*$/);
+  expect(await deploy("deploy web")).toMatch(/^✔ Deployed shop_web \(.*:8080$/);
+});
+
+test.each(["deploy", "deploy --detach"])("%s does not call a held update done", async (line) => {
+  const canary = "deploy: {replicas: 2, labels: {swarmkit.ts.update-canary: '1'}}";
+  const shop = await deployed(`${pulled}, ${canary}`);
+  await show(shop, `image: shop:2, ${canary}`);
+  expect(lastLine(await show(shop, `image: shop:2, ${canary}`, line))).toMatch(/^! .* is held/);
+});
+
+test("a deployment of one service builds the images that it needs, and no other", async () => {
+  const shop = new Shop();
+  shop.services = {
+    base: { build: "." },
+    web: { build: { context: ".", additional_contexts: { base: "service:base" } } },
+    worker: { image: "shop-web" },
+    other: { build: "." },
+  };
+  const { stdout } = await shop.deploy({}, built, "deploy worker");
+  expect(shop.builtImages).toEqual(["shop-base", "shop-web"]);
+  expect(stdout.match(/^\+ service.*/gm)).toEqual([
+    expect.stringMatching(/shop_worker +swarm.localhost/),
+  ]);
 });
 
 test("a pipe gets the whole digest and every step, whether or not stderr is a terminal", async () => {

@@ -265,6 +265,7 @@ function lastWords({ status }: Task): string {
 export function describeEnd(task: Task): string {
   if (task.status.state === "COMPLETE") return " with exit code 0";
   const words = lastWords(task);
+  if (words === "") return " without an error message";
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
   if (code === undefined || memberPrefix.test(words))
     return `: ${memberPrefix.test(words) ? words : shortenPortError(words).replace(/^task: /, "")}`;

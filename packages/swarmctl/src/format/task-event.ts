@@ -39,7 +39,8 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
   const { state, message } = task.status;
   const err = describeTaskProblem(task, facts.places);
   const node = facts.nodeNames.get(task.nodeId) ?? task.nodeId;
-  const why = `: ${err === "" ? message : shortenPortError(err)}`;
+  const cause = shortenPortError(err) || message;
+  const why = cause && `: ${cause}`;
   const event = (text: string, isProblem: boolean): TaskEvent => ({
     text: toPrintable(`${placeName(task, facts.isByNode)} ${text}`),
     isProblem,

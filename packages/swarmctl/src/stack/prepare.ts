@@ -45,7 +45,7 @@ import { type PlanInput, planAllData } from "./plan/plan.ts";
 import { foldStack, unfoldPresent, unfoldStack } from "./plan/pod-parts.ts";
 import { toViewersInput } from "./plan/viewers-plan.ts";
 import { byName, loadPresent, ofStack, type Present } from "./present.ts";
-import { type ScopeFlag, selectServices } from "./project/select-services.ts";
+import { type ScopeFlag, selectServices, withBuilders } from "./project/select-services.ts";
 import { planProject } from "./stored/keep-project.ts";
 import { keepBuiltImages, loadStoredData } from "./stored/kept-parts.ts";
 import {
@@ -184,10 +184,10 @@ async function planLoadedStack(
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
   await checkAccessEarly(context, { ...placed, compose, data, parts, profiles, stack });
-  if (!placed.isStored && parts.services.some(({ build }) => build !== undefined)) {
+  if (!placed.isStored && placed.builders.some(({ build }) => build !== undefined)) {
     const before = await loadPresent(context);
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
-    await built.build(context, parts.services, before.nodes, flags.quiet === true);
+    await built.build(context, placed.builders, before.nodes, flags.quiet === true);
   }
   const user = await identifyUser(context);
   warnOfExpiry(context, user);
@@ -199,7 +199,7 @@ async function planLoadedStack(
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
   const problems = new compose.Problems();
-  const own = placed.isStored ? keepBuiltImages(parts.services, known) : built.changes;
+  const own = placed.isStored ? keepBuiltImages(placed.builders, known) : built.changes;
   const sources = { adoption, built: own, known, parts, present, stack };
   const images = await chooseImages(context, isViewer ? noLookups : flags, sources, problems);
   const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
@@ -282,6 +282,8 @@ interface LoadedStack
   readonly adoption: Adoption | undefined;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];
+  /** The services of `parts`, and those that build their images. */
+  readonly builders: PlanInput["stack"]["services"];
   readonly isStored: boolean;
 }
 
@@ -325,7 +327,8 @@ async function loadStack(
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true) context.tell(note);
-  return { ...placed, adoption, compose, data, loaded, parts, profiles, stack, isStored: !!stored };
+  const [builders, isStored] = [withBuilders(parts.services, uploaded.services), !!stored];
+  return { ...placed, adoption, builders, compose, data, isStored, loaded, parts, profiles, stack };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

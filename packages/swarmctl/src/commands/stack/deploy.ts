@@ -18,7 +18,7 @@ import { findDiscards } from "../../operations/local-data/discarded-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { confirmRisks, type Risk, showRisks } from "../../operations/risks.ts";
 import { describeAdoption } from "../../stack/adopt/adoption.ts";
-import { applyPlan } from "../../stack/apply/apply.ts";
+import { applyPlan, listOnly } from "../../stack/apply/apply.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { specsOf } from "../../stack/history/judge-revisions.ts";
 import { offerLoans } from "../../stack/loans/offer-loans.ts";
@@ -103,7 +103,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
           { ...options, takeOver },
           { message, specs },
         );
-      begin({ stack: plan.stack, isUnchanged: isUpToDate(plan) });
+      begin({ stack: plan.stack, only: listOnly(prepared), isUnchanged: isUpToDate(plan) });
       try {
         await (adoption
           ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)

@@ -56,15 +56,18 @@ export async function applyPlan(
     message,
     specs,
     isDetached: options.isDetached,
-    only: prepared.input.stack.isPartial
-      ? prepared.plan.services.map(({ wanted }) => wanted.name)
-      : undefined,
+    only: listOnly(prepared),
     ...storeWithDeployment(given, prepared.plan.stack, prepared.project),
   };
   await withRevision(context, change, async (lease, present) => {
     await prepared.recordHome?.();
     await new Deployment(context, prepared, options, lease).run(present);
   });
+}
+
+/** Names the services of a deployment that leaves the others alone. */
+export function listOnly({ input, plan }: Prepared): readonly string[] | undefined {
+  return input.stack.isPartial ? plan.services.map(({ wanted }) => wanted.name) : undefined;
 }
 
 /** Equal for deployments of identical files and images. Two builds of one file can differ. */

@@ -115,6 +115,21 @@ function withUsedObjects(stack: Stack): Stack {
   };
 }
 
+/** Adds the services that build the images of the chosen ones, or the base images of those builds. */
+export function withBuilders(
+  chosen: readonly StackService[],
+  all: readonly StackService[],
+): readonly StackService[] {
+  const needed = new Set(chosen);
+  for (const { build, spec } of needed)
+    for (const other of all) {
+      const image = other.build?.image;
+      const isBuilder = !build && image !== undefined && image === spec.task?.container?.image;
+      if (isBuilder || build?.needs.includes(other.key)) needed.add(other);
+    }
+  return all.filter((service) => needed.has(service));
+}
+
 /** A commit alone would claim that all services have its version. */
 export function describeScope(
   commit: string,

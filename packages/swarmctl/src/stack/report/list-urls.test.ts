@@ -28,7 +28,7 @@ function list(
   });
   const task = { serviceId: "web", nodeId: "b", status: { state: "RUNNING" } } as const;
   const tasks = [getCodec("Task").create(task)];
-  return listUrls("shop", {
+  return listUrls([service], {
     nodes,
     services: [service],
     tasks,

@@ -1,10 +1,10 @@
-// Where a stack can be reached: its routes, and then its published ports.
+// Where services can be reached: their routes, and then their published ports.
 
 import type { Node, PortConfig, RouteStatus, Service } from "@swarmkit/proto/types";
 import { gatewayPortsOf, isGateway, routeKey } from "@swarmkit/spec/gateway";
-import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { isLoopbackPort } from "../../format/rows/ports.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { ofStack, type Present } from "../present.ts";
+import type { Present } from "../present.ts";
 
 export interface UrlFacts extends Pick<Present, "nodes" | "services" | "tasks"> {
   /** Empty if the gateway is disabled. */
@@ -18,8 +18,7 @@ const schemes: ReadonlyMap<number, string> = new Map([
   ...[443, 8443].map((port) => [port, "https://"] as const),
 ]);
 
-export function listUrls(stack: string, facts: UrlFacts): readonly string[] {
-  const services = ofStack(facts.services, stack);
+export function listUrls(services: readonly Service[], facts: UrlFacts): readonly string[] {
   const gateway = facts.services.find(({ spec }) => isGateway(spec.annotations));
   const { https } = gatewayPortsOf(gateway?.spec.endpoint);
   const routes = facts.routes
@@ -45,7 +44,7 @@ function listPortUrls(service: Service, facts: UrlFacts): readonly string[] {
       );
     if (task === undefined) return undefined;
     const isAlone = nodes.length === 1;
-    if (isLoopback(service, port))
+    if (isLoopbackPort(service.spec, port))
       return isAlone && !place.ssh && !place.address ? "127.0.0.1" : undefined;
     const reached = isAlone ? toReachedHost(place) : undefined;
     return reached ?? toAddress(nodes.find(({ id }) => id === task.nodeId));
@@ -56,12 +55,6 @@ function listPortUrls(service: Service, facts: UrlFacts): readonly string[] {
       const host = findHost(port);
       return host ? toUrl(schemes.get(port.targetPort) ?? "", host, port.publishedPort) : [];
     });
-}
-
-function isLoopback({ spec }: Service, { publishedPort, targetPort }: PortConfig): boolean {
-  return readPolicy(loopbackPortsPolicy, spec).some(
-    (it) => it.targetPort === targetPort && [0, publishedPort].includes(it.publishedPort),
-  );
 }
 
 /** A node's own address is often a private one. An SSH host without a dot may be an alias that no browser knows. */

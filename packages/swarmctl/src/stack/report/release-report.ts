@@ -1,6 +1,8 @@
 // The last line of a deployment or a rollback on a terminal: its outcome, revision, duration and URLs.
 
+import type { Service } from "@swarmkit/proto/types";
 import { routesOf } from "@swarmkit/spec/gateway";
+import { nameSome } from "@swarmkit/spec/parse";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -9,7 +11,7 @@ import { marks } from "../../format/style.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { hasHeldService, isSameRelease, specsOf } from "../history/judge-revisions.ts";
 import { loadStackHistory } from "../history/stack-history.ts";
-import { loadPresent, ofStack } from "../present.ts";
+import { loadPresent, nameOf, ofStack } from "../present.ts";
 import { listUrls } from "./list-urls.ts";
 
 const urlsMax = 4;
@@ -24,6 +26,8 @@ const knownEnds: readonly (ErrorKind | undefined)[] = ["not-converged", "rolled-
 
 interface Release {
   readonly stack: string;
+  /** The names of the services, if the others were left alone. */
+  readonly only?: readonly string[] | undefined;
   readonly isUnchanged: boolean;
 }
 
@@ -57,22 +61,29 @@ export function reportRelease(
     const elapsed = formatElapsed(context.now() - context.nowMs);
     if (release === undefined)
       return failure && failure !== "usage" ? `${marks.bad} ${nothing} (${elapsed})\n` : "";
-    const { stack, isUnchanged } = release;
-    const isKnown = failure === undefined || knownEnds.includes(failure);
-    const result = isKnown ? await loadResult(context, stack).catch(skipFailure) : undefined;
-    const { isHeld, revision, urls = [] } = result ?? {};
-    const subject = `${noun} of ${stack}`;
+    const { stack, only, isUnchanged } = release;
+    // Without the result, a success could be a held update, and so it gets no line.
+    const loading =
+      !failure || knownEnds.includes(failure) ? loadResult(context, release) : undefined;
+    const {
+      isHeld,
+      revision,
+      urls = [],
+    } = (await (failure ? loading?.catch(skipFailure) : loading)) ?? {};
+    const name = only ? nameSome(only) : stack;
+    const subject = `${noun} of ${name}`;
     const describe = (): string => {
       if (failure === "interrupted") return `${marks.warning} ${subject} was interrupted`;
       if (failure === "timeout") return `${marks.bad} ${subject} timed out`;
       if (failure !== undefined) return `${marks.bad} ${subject} failed`;
-      if (isHeld && !detach) return `${marks.warning} ${subject} is held`;
-      if (isUnchanged) return `${marks.good} Stack ${stack} is up to date`;
-      if (detach) return `${marks.warning} ${subject} continues in the background`;
-      return `${marks.good} ${done} ${stack}`;
+      if (detach && !isUnchanged) return `${marks.warning} ${subject} continues in the background`;
+      if (isHeld) return `${marks.warning} ${subject} is held`;
+      if (!isUnchanged) return `${marks.good} ${done} ${name}`;
+      if (only && only.length > 1) return `${marks.good} Services ${name} are up to date`;
+      return `${marks.good} ${only ? "Service" : "Stack"} ${name} is up to date`;
     };
     const facts = revision === undefined ? elapsed : `revision ${revision}, ${elapsed}`;
-    return `${toPrintable(`${describe()} (${facts})${formatUrls(urls)}`)}\n`;
+    return `${toPrintable(`${describe()} (${facts})${formatUrls(failure ? [] : urls)}`)}\n`;
   };
   if (!quiet && !dryRun) context.terminal?.endWith(toLastLine);
   return (begun) => {
@@ -86,13 +97,15 @@ function formatUrls(urls: readonly string[]): string {
   return urls.length === 0 ? "" : `: ${urls.slice(0, urlsMax).join(" ")}${more}`;
 }
 
-async function loadResult(context: CommandContext, stack: string): Promise<Result> {
+async function loadResult(context: CommandContext, { only, stack }: Release): Promise<Result> {
   const { client } = context;
   const [present, history] = await Promise.all([
     loadPresent(context, stack),
     loadStackHistory(client, stack),
   ]);
-  const hasRoutes = ofStack(present.services, stack).some(({ spec }) => routesOf(spec).length > 0);
+  const isMeant = (service: Service): boolean => only?.includes(nameOf(service)) ?? true;
+  const services = ofStack(present.services, stack).filter(isMeant);
+  const hasRoutes = services.some(({ spec }) => routesOf(spec).length > 0);
   const gateway = hasRoutes ? await client.call("GetGateway", {}).catch(skipFailure) : undefined;
   const routes = gateway?.serviceId ? gateway.routes : [];
   const latest = history.at(-1);
@@ -101,7 +114,7 @@ async function loadResult(context: CommandContext, stack: string): Promise<Resul
     latest && (latest.outcome === "in progress" || isSameRelease(latest, specsOf(present, stack)));
   return {
     revision: isCurrent ? latest.number : undefined,
-    isHeld: hasHeldService(present, stack),
-    urls: listUrls(stack, { ...present, routes, place: context.findPlace() }),
+    isHeld: hasHeldService({ ...present, services }, stack),
+    urls: listUrls(services, { ...present, routes, place: context.findPlace() }),
   };
 }
