@@ -4,6 +4,7 @@ import type { Service } from "../../../packages/proto/gen/types.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { addLeader } from "./add-leader.ts";
+import { DatabaseHosts } from "./database-hosts.ts";
 import { crashingCommand } from "./deploy-world.ts";
 import { Swarm } from "./user-swarm.ts";
 
@@ -161,7 +162,9 @@ describe("stopping", () => {
     };
     const project = await deployed({ app: { image: "app:1" }, web });
     await project.type("service update shop_web --image web:2");
-    expect(await project.type("stop", 1)).toContain("cannot be stopped during its update");
+    const output = await project.type("stop", 1);
+    expect(output).toContain("cannot be stopped during its update");
+    expect(output).not.toContain("Warning");
     expect(project.images("shop_app")).toBe("app:1");
   });
 
@@ -314,4 +317,50 @@ test("restart replaces the tasks of the named services, and runs no job", async 
   await project.type("restart");
   expect(ids()).toEqual([expect.not.toBeOneOf([db]), expect.anything(), seed]);
   expect(await project.type("restart report", 2)).toContain("swarmctl job run shop_report");
+});
+
+test("restart does not release the version of a paused update to the other replicas", async () => {
+  const web = { image: "web:1", deploy: { replicas: 3, update_config: { delay: "20s" } } };
+  const project = await deployed({ web });
+  project.write({ web: { ...web, image: "web:2", command: crashingCommand } });
+  await project.type("deploy", 7);
+  const { spec } = project.service("web");
+  expect(await project.type("restart", 1)).toContain("swarmctl service rollback shop_web");
+  expect(project.service("web").spec).toEqual(spec);
+});
+
+test("a failure that its node has not explained has no empty cause", async () => {
+  const project = await deployed({ web: { image: "web:1" } });
+  project.write({ web: { image: "web:1", command: crashingCommand } });
+  const output = await project.type("deploy", 7);
+  expect(output).toMatch(
+    /^shop_web.1 failed on node-\d\n.*is paused: task \w+ failed without an error message\n/ms,
+  );
+});
+
+test("start fails if a service keeps crashing", async () => {
+  const project = new Project();
+  project.write({ web: { image: "web:1", command: crashingCommand } });
+  await project.type("deploy -d");
+  await project.type("stop");
+  expect(await project.type("start --timeout 5m", 7)).toContain("keeps crashing");
+});
+
+test.each([
+  ["live", 0, "Saved shop_app"],
+  ["mysql", 1, "shop_app is stopped"],
+])("a stopped service with %s backups can be restored and started", async (method, code, text) => {
+  const hosts = new DatabaseHosts();
+  addLeader(hosts.swarm);
+  await hosts.enableBackups();
+  hosts.fill(["shop_a"], "saved");
+  await hosts.deploy(["a:/var/lib/mysql"], { "backup-method": method, "protect-data": "true" });
+  await hosts.backUp();
+  await hosts.ctl("stop -p shop");
+  expect(await hosts.ctl("backup run shop_app", "", undefined, code)).toContain(text);
+  hosts.fill(["shop_a"], "later");
+  await hosts.ctl("backup restore shop_app");
+  expect(await hosts.ctl("ps -p shop")).toContain("Stopped");
+  await hosts.ctl("start -p shop");
+  expect(hosts.host.read("shop_a")).toEqual({ file: "saved" });
 });

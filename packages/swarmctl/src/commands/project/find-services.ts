@@ -25,13 +25,13 @@ export const servicesArgument: OptionalArgument = {
   isVariadic: true,
 };
 
-export interface Member {
+interface Member {
   readonly service: Service;
   /** Set if the name is that of a sidecar, which the Compose files list as a service. */
   readonly container?: string;
 }
 
-export interface Selection {
+interface Selection {
   /** Undefined outside a project, where services go by their full names. */
   readonly stack: string | undefined;
   /** Those that were named, or else all. */

@@ -1,7 +1,6 @@
 // What `stop`, `start` and `restart` share: they check every change before the first, and follow `depends_on`.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isCronJob } from "@swarmkit/spec/releases";
 import { dependenciesOf } from "@swarmkit/spec/stack";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
@@ -12,9 +11,9 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
 import { findUnkeptVolumes } from "../../operations/local-data/discarded-volumes.ts";
 import { confirmRisks, needsConsent } from "../../operations/risks.ts";
-import { awaitServices } from "../../operations/service/await-service.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
+import { StackWait } from "../../stack/apply/stack-wait.ts";
 import { type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
 
 export type LifecycleFlags = ProjectFlags & WaitFlags;
@@ -27,7 +26,7 @@ interface Transition {
   /** The services of a group change together, and the next group waits for them. */
   readonly groups: readonly (readonly Service[])[];
   readonly change: (spec: ServiceSpec) => ServiceSpec;
-  /** By default, waits until the services run. */
+  /** By default, waits as a deployment does, which a crash loop ends. */
   readonly wait?: (changed: readonly Service[]) => Promise<void>;
 }
 
@@ -38,6 +37,7 @@ export async function applyTransition(
 ): Promise<void> {
   const { change, groups, verb, wait } = transition;
   const context = { ...given, acceptedRisks: await review(given, transition) };
+  const started = new StackWait(context, quiet === true, context.timeoutMs);
   for (const group of groups) {
     const changed: Service[] = [];
     for (const service of group) {
@@ -45,8 +45,8 @@ export async function applyTransition(
       changed.push((await changeService(context, service, change)).service ?? service);
     }
     if (detach === true) continue;
-    const lasting = changed.filter(({ spec }) => !isCronJob(spec));
-    await (wait?.(changed) ?? awaitServices(context, lasting, { isQuiet: quiet }));
+    for (const service of changed) started.addWritten(service);
+    await (wait?.(changed) ?? started.until(new Set(changed.map(serviceName)), () => false));
   }
 }
 

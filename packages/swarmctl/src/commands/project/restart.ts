@@ -1,7 +1,7 @@
-import type { ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isStopped, toStarted } from "@swarmkit/spec";
-import { isCronJob } from "@swarmkit/spec/releases";
-import { usageError } from "../../base/errors.ts";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isJob, isStopped, isUpdatePaused, toStarted } from "@swarmkit/spec";
+import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
+import { CliError, usageError } from "../../base/errors.ts";
 import { serviceName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { forceUpdate } from "../../operations/service/change-spec.ts";
@@ -28,10 +28,23 @@ export const projectRestart: AnyCommand = defineCommand<LifecycleFlags>({
       const remedy = `to run it now, use 'swarmctl job run ${name}'`;
       throw usageError(`cannot restart ${name}`, "it is a job", remedy);
     }
+    for (const service of others) checkNotPaused(service);
     const groups = inDependencyOrder(others);
     await applyTransition(context, flags, { verb: "Restarting", groups, change: toRestarted });
   },
 });
+
+/** New tasks get the newest spec, so a restart would replace working replicas with a version that has failed or is on trial. */
+function checkNotPaused(service: Service): void {
+  if (!isUpdatePaused(service) || isStopped(service.spec)) return;
+  const name = serviceName(service);
+  const [state, verb] = isUpdateHeld(service) ? ["held", "promote"] : ["paused", "resume"];
+  throw new CliError("failed", {
+    what: `cannot restart ${name}`,
+    why: `its update is ${state}, and new tasks would get that update's version`,
+    remedy: `first run 'swarmctl service rollback ${name}', or 'swarmctl service ${verb} ${name}'`,
+  });
+}
 
 /** As in Compose, restarting a stopped service starts it. */
 function toRestarted(spec: ServiceSpec): ServiceSpec {

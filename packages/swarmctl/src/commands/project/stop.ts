@@ -1,7 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isJob, isStopped, isUpdatePaused, mayBeRunning, toStopped } from "@swarmkit/spec";
 import { listFeatures } from "@swarmkit/spec/features";
-import { isCronJob } from "@swarmkit/spec/releases";
+import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { nameSome, serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -60,12 +60,15 @@ async function checkLeader(context: CommandContext, services: readonly Service[]
       why: "the leader runs Docker or an earlier version of swarmd",
       remedy: "upgrade the managers, or run 'swarmctl service scale NAME=0' for each service",
     });
+  // The leader refuses to stop a held update, which counts as paused too.
   printFindings(
     context,
-    services.filter(isUpdatePaused).map((service) => ({
-      reason: `the last update of ${serviceName(service)} is paused, so its replicas may start again with the new version`,
-      remedy: "to return to the previous one, start it with 'swarmctl rollback'",
-    })),
+    services
+      .filter((it) => isUpdatePaused(it) && !isUpdateHeld(it))
+      .map((service) => ({
+        reason: `the last update of ${serviceName(service)} is paused, so its replicas may start again with the new version`,
+        remedy: "to return to the previous one, start it with 'swarmctl rollback'",
+      })),
   );
 }
 

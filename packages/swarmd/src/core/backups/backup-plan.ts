@@ -1,7 +1,7 @@
 // Decides what one backup of a service reads, and on which nodes.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import { isStopped, isWanted } from "@swarmkit/spec";
 import {
   type BackupStatus,
   backupMethodPolicy,
@@ -158,6 +158,8 @@ function planSlot(
   if (other !== undefined) return obstacle(other);
   const node =
     isDump || indexed.length === 0 ? task && view.get("node", task.nodeId) : source.value;
+  if (node === undefined && isDump && isStopped(service.spec))
+    return obstacle(`${service.spec.annotations.name} is stopped, and a dump needs a running task`);
   if (node === undefined) return obstacle(`${key} has no ${isDump ? "running task" : "data yet"}`);
   const head = { slot, hostname: hostOf(node) };
   const archived = isDump ? listBesideDump(view, service, slot) : saved;
