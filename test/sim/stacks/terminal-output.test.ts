@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { reportedLabels } from "../../../packages/spec/src/labels.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { CliError } from "../../../packages/swarmctl/src/base/errors.ts";
+import { interrupted } from "../../../packages/swarmctl/src/client/call-errors.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { LocalEngine } from "../../../packages/swarmctl/src/local/local-engine.ts";
 import type { World } from "../../../packages/swarmctl/src/operations/command/world.ts";
@@ -232,4 +233,17 @@ test("a tiny terminal ends with the same text as a large one", async () => {
   const tiny = new EmulatedTerminal(12, 3);
   await new Shop().deploy(tiny.toWorld());
   expect(tiny.text).toBe((await show(new Shop())).text);
+});
+
+test("Ctrl-C during the wait is no success", async () => {
+  class Interrupted extends Shop {
+    protected override extendHandlers(handlers: Handlers): Handlers {
+      const watch = (): never => {
+        throw interrupted();
+      };
+      return { ...super.extendHandlers(handlers), watch };
+    }
+  }
+  const line = lastLine(await show(new Interrupted(), pulled));
+  expect(line).toMatch(/^! Deployment of shop was interrupted/);
 });
