@@ -617,8 +617,7 @@ export const messages: Readonly<Record<string, string>> = {
 1 stack string
 2 variables ProjectVariable repeated`,
   CheckVariablesResponse: `swarmkit.extension.v1.CheckVariablesResponse
-1 findings Finding repeated
-2 is_change bool`,
+1 findings Finding repeated`,
   CheckedImage: `swarmkit.extension.v1.CheckedImage
 1 service_id string
 2 container string
@@ -1966,7 +1965,12 @@ export const messages: Readonly<Record<string, string>> = {
 5 files ProjectFile repeated
 6 profiles string repeated
 7 builds_all bool
-8 uploads_binds bool`,
+8 uploads_binds bool
+9 images ProjectImage repeated`,
+  ProjectImage: `swarmkit.extension.v1.ProjectImage
+1 service string
+2 image string
+3 platforms Platform repeated`,
   ProjectVariable: `swarmkit.extension.v1.ProjectVariable
 1 name string
 2 file string
@@ -2718,7 +2722,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 stack string
 2 variables ProjectVariable repeated
 3 is_deployment bool
-4 removes_all bool`,
+4 removes_all bool
+5 is_undo bool`,
   UpdateVariablesResponse: `swarmkit.extension.v1.UpdateVariablesResponse`,
   UpdateVolumeRequest: `docker.swarmkit.v1.UpdateVolumeRequest
 1 volume_id string

@@ -1031,10 +1031,9 @@ export interface CheckVariablesRequest extends Message {
   readonly variables: readonly ProjectVariable[];
 }
 
-/** What storing the variables would do. */
+/** The risks of storing the variables. */
 export interface CheckVariablesResponse extends Message {
   readonly findings: readonly Finding[];
-  readonly isChange: boolean;
 }
 
 /** The result for one container of a service. */
@@ -3943,6 +3942,15 @@ export interface ProjectFiles extends Message {
   readonly profiles: readonly string[];
   readonly buildsAll: boolean;
   readonly uploadsBinds: boolean;
+  readonly images: readonly ProjectImage[];
+}
+
+/** An image that the deployment has built. */
+export interface ProjectImage extends Message {
+  /** The name of the service, or of the pod's container as if it were a service. */
+  readonly service: string;
+  readonly image: string;
+  readonly platforms: readonly Platform[];
 }
 
 /** A variable, or a change to one. */
@@ -5606,6 +5614,11 @@ export interface UpdateVariablesRequest extends Message {
   readonly isDeployment: boolean;
   /** Removes every variable first. An administrator's request also forgets the replaced values and secrets. */
   readonly removesAll: boolean;
+  /**
+   * The values are those from before the caller's deployment, which has failed. Each variable that nobody has changed
+   * since becomes what it was, with its author. The others are ignored.
+   */
+  readonly isUndo: boolean;
 }
 
 /** Empty. */
@@ -6332,6 +6345,7 @@ export interface MessageTypes {
   readonly ProcessRaftMessageResponse: ProcessRaftMessageResponse;
   readonly ProjectFile: ProjectFile;
   readonly ProjectFiles: ProjectFiles;
+  readonly ProjectImage: ProjectImage;
   readonly ProjectVariable: ProjectVariable;
   readonly ProjectVersion: ProjectVersion;
   readonly PromoteUpdateRequest: PromoteUpdateRequest;

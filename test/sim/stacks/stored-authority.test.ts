@@ -9,6 +9,7 @@ import { applyRightsLimit } from "../../../packages/swarmd/src/core/access/proje
 import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { ci, ProjectWorld, toCompose } from "./project-world.ts";
+import { TeamHosts } from "./team-hosts.ts";
 
 const deploy = "stack deploy -d shop";
 /** What the administrator's machine has. */
@@ -144,6 +145,7 @@ test.each([
   ["a secret's variable", secret({ environment: "${X}" }), "X", "TOKEN", local],
   ["a build context", toCompose({ build: "${X}" }), ".", "/", local],
   ["a build argument", toCompose({ build: { context: ".", args: ["A=${X}"] } }), "a", "b", local],
+  ["a bare build argument", toCompose({ build: { context: ".", args: ["X"] } }), "a", "b", local],
   [
     "an alias",
     "x-a: &a {env_file: '${X}.env'}\nservices: {web: {<<: *a, image: web}}",
@@ -193,6 +195,14 @@ test.each([
   expect(await world.ctl(deploy, { files, exitCode: expect.toBeOneOf([1, 4]) })).toMatch(reason);
 });
 
+test("a deployer's variable does not pass into an env file through a service's environment", async () => {
+  const compose = toCompose({ environment: { A: "${X}" }, env_file: "own.env" });
+  const world = await start(compose, { X: "1" });
+  await world.ctl("stack env set -p shop X=2", { user: ci });
+  const files = { "compose.yaml": compose, "own.env": "B=${A}" };
+  expect(await world.ctl(deploy, { files, exitCode: expect.toBeOneOf([1, 4]) })).toMatch(local);
+});
+
 test("an administrator's deployment or rollback of a deployer's files confines the tasks, and does not make the files trusted", async () => {
   const world = await start();
   await world.ctl("stack env set -p shop CAP=CHOWN");
@@ -228,6 +238,21 @@ test("an administrator confirms a variable by repeating it, and a deployer's rep
       variables: [{ name: "X", isRemoved: true, limit: { writers: ["ci"] } }],
     },
   );
+});
+
+test("an administrator's stored files do not run an image that was chosen later", async () => {
+  const world = new TeamHosts();
+  const having = (web: object) => ({
+    files: { "compose.yaml": JSON.stringify({ services: { web } }) },
+  });
+  await world.must("cluster update --defaults safe");
+  await world.must(deploy, having({ build: ".", cap_add: ["SYS_ADMIN"] }));
+  const { task } = world.service("shop_web").spec;
+  expect(await world.must(`${deploy} --stored`)).toContain("up to date");
+  await world.must(deploy, having({ image: "chosen" }));
+  await world.must(`${deploy} --revision 1`);
+  await world.must(`${deploy} --stored`);
+  expect(world.service("shop_web").spec.task).toEqual(task);
 });
 
 test("removing a revision does not make an administrator's earlier files the current ones", async () => {

@@ -6,10 +6,12 @@ import { withIntent } from "../../../packages/spec/src/admission/index.ts";
 import { compileFilter } from "../../../packages/swarmd/src/core/watch/event-filter.ts";
 import { toWatchMessage } from "../../../packages/swarmd/src/core/watch/watch-message.ts";
 import { aStackService, aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
+import { crashingCommand } from "./deploy-world.ts";
 import { ann, ci, type Options, ProjectWorld, toCompose } from "./project-world.ts";
 
 const deploy = "stack deploy -d shop";
 const plain = toCompose({ environment: { KEY: "${KEY:-}" } });
+const update_config = { failure_action: "rollback" };
 const withSecret = (source: object) =>
   toCompose({ secrets: ["key"] }, { secrets: { key: source } });
 
@@ -84,13 +86,116 @@ test("Docker's defaults store nothing, and refuse nothing", async () => {
 
 test("only what the files use is stored, without a build's secrets or the shell's own variables", async () => {
   const world = await ProjectWorld.start();
-  const web = { build: { context: ".", secrets: ["npm"] }, labels: ["by=${USER}", "tag=${TAG}"] };
+  const web = {
+    build: { context: ".", secrets: ["npm"] },
+    labels: ["by=${USER}${TERM}", "tag=${TAG}"],
+  };
   const files = {
     "compose.yaml": toCompose(web, { secrets: { npm: { environment: "NPM" } } }),
     ".env": "UNUSED=1",
   };
-  await world.ctl(deploy, { files, shell: { NPM: "n", USER: "ann", TAG: "1", OTHER: "o" } });
+  await world.ctl(deploy, {
+    files,
+    shell: { NPM: "n", USER: "ann", TERM: "vt", TAG: "1", OTHER: "o" },
+  });
   expect(await world.ctl("stack env ls -q -p shop")).toBe("TAG\n");
+});
+
+test.each([
+  ["an image's tag", { image: "web:${V}", environment: ["RELEASE=${V}"] }, "shell", 0],
+  ["a build's argument", { build: { context: ".", args: ["V"] }, labels: ["v=${V}"] }, "shell", 0],
+  ["a password that a build uses too", { build: { args: ["V"] }, environment: ["V"] }, "shell", 1],
+  ["a commit", { environment: ["RELEASE=${GITHUB_SHA}"] }, "shell", 0],
+  ["an image's tag", { image: "web:${V}" }, ".env", 1],
+])(
+  "only a version from the shell returns without consent: %s, row %#",
+  async (_, web, source, exitCode) => {
+    const world = await ProjectWorld.start();
+    const having = (V: string): Options => ({
+      files: { "compose.yaml": toCompose(web), ".env": source === ".env" ? `V=${V}` : "" },
+      shell: source === "shell" ? { V, GITHUB_SHA: V } : {},
+    });
+    for (const V of ["1", "2"]) await world.ctl(deploy, having(V));
+    await world.ctl(deploy, { ...having("1"), exitCode });
+  },
+);
+
+test("a deployment that leaves no service changed takes its variables back", async () => {
+  const world = await ProjectWorld.start();
+  const web = { command: "${RUN}", environment: ["NEW"], deploy: { update_config } };
+  const files = { "compose.yaml": toCompose(web) };
+  const list = () => world.ctl("stack env ls -p shop --show-values --format json");
+  await world.ctl("stack deploy shop", { files, shell: { RUN: "serve" } });
+  const before = await list();
+  const shell = { RUN: crashingCommand, NEW: "1" };
+  await world.ctl("stack deploy shop", { files, shell, user: ci, exitCode: 8 });
+  expect(await list()).toBe(before);
+  await world.ctl("stack deploy shop", { files, shell: { RUN: "serve" } });
+  world.isCauseFixed = true;
+  await world.ctl("stack deploy shop", { files, shell, user: ci });
+});
+
+test("taking variables back restores only the caller's last deployment", async () => {
+  const world = await ProjectWorld.start();
+  const update = (user: typeof ci, value: string, flags: object) =>
+    world.call(user, "UpdateVariables", {
+      stack: "shop",
+      variables: [{ name: "KEY", value }],
+      ...flags,
+    });
+  const stored = () => world.call(ann, "RevealProject", { stack: "shop" });
+  await update(ann, "a", {});
+  await update(ann, "b", { isDeployment: true });
+  const before = await stored();
+  await update(ci, "a", { isUndo: true });
+  await update(ci, "c", { isDeployment: true });
+  for (const value of ["a", "other", "b", "a"]) await update(ci, value, { isUndo: true });
+  expect(await stored()).toEqual(before);
+});
+
+test.each([
+  ["the swarm", sources[".env"].bare, 5],
+  ["an env file", sources[".env"].having("old").files, 1],
+])(
+  "a value from %s that is replaced during the build does not return",
+  async (_, files, exitCode) => {
+    const world = await ProjectWorld.start();
+    await world.ctl(deploy, sources[".env"].having("old"));
+    const requests: string[] = [];
+    await world.ctl(deploy, {
+      files,
+      observe: (name) => requests.push(name),
+      async meanwhile() {
+        if (requests.at(-1) !== (exitCode === 5 ? "RevealProject" : "CheckVariables")) return;
+        await world.ctl("stack env set -p shop KEY=new");
+        await world.ctl(deploy, { files: sources[".env"].bare });
+      },
+      exitCode,
+    });
+    expect(world.container()?.env).toEqual(["KEY=new"]);
+  },
+);
+
+test("a deployment says how to unset a variable that its env file no longer has", async () => {
+  const world = await ProjectWorld.start();
+  const { bare, having } = sources["a service's env_file"];
+  await world.ctl(deploy, having("1"));
+  expect(await world.ctl(deploy, { files: bare })).not.toContain("env rm");
+  expect(await world.ctl(deploy, { files: { ...bare, "conf/web.env": "" } })).toContain(
+    "stored variables (KEY); to unset one, run 'swarmctl stack env rm'",
+  );
+});
+
+test("after 'secret update', a stored variable does not bring the secret back", async () => {
+  const world = await ProjectWorld.start();
+  const files = { "compose.yaml": withSecret({ environment: "KEY" }) };
+  await world.ctl(deploy, { files, shell: { KEY: "leaked" } });
+  await world.ctl("secret update -d shop_key", { stdin: "new" });
+  for (const line of [deploy, `${deploy} --stored`])
+    expect(await world.ctl(line, { files, user: ci, exitCode: 1 })).toContain("stack env set");
+  await world.ctl("stack env set -p shop KEY=new");
+  await world.ctl(deploy, { files, user: ci });
+  expect(world.secretOf()).toBe("new");
 });
 
 describe("a replaced secret", () => {

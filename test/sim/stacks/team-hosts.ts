@@ -139,6 +139,7 @@ export class TeamHosts extends AnsweringHosts {
         managers: [{ usersAddress: "10.9.0.1:4243" }],
       }),
       ListLoginRules: () => ({}),
+      FindBlobs: ({ digests }) => ({ blobs: digests.map(() => ({ isComplete: true })) }),
       async *subscribeLogs() {
         yield { messages: [] };
       },

@@ -92,7 +92,8 @@ export function findRevertedSecrets(service: ProposedService, proposal: Proposal
       if (isRollback) return { reason, remedy: `if that data has leaked, run '${update}' next` };
       return {
         reason,
-        remedy: "put the current data in its file or variable",
+        remedy:
+          "put the current data in its file, or in its variable with 'swarmctl stack env set'",
         risk: nameRisk("revert", stack, `secret/${name}`),
       };
     });

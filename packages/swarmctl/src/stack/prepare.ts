@@ -1,6 +1,6 @@
 // Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Node, ProjectImage, Service } from "@swarmkit/proto/types";
 import type { Problems } from "@swarmkit/spec/compose";
 import { accept, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../base/errors.ts";
@@ -199,7 +199,9 @@ async function planLoadedStack(
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
   const problems = new compose.Problems();
-  const own = placed.isStored ? keepBuiltImages(placed.builders, known) : built.changes;
+  const own = placed.isStored
+    ? keepBuiltImages(placed.builders, placed.storedImages)
+    : built.changes;
   const sources = { adoption, built: own, known, parts, present, stack };
   const images = await chooseImages(context, isViewer ? noLookups : flags, sources, problems);
   const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
@@ -285,6 +287,8 @@ interface LoadedStack
   /** The services of `parts`, and those that build their images. */
   readonly builders: PlanInput["stack"]["services"];
   readonly isStored: boolean;
+  /** The images that were built with stored files. */
+  readonly storedImages: readonly ProjectImage[];
 }
 
 async function loadStack(
@@ -327,8 +331,19 @@ async function loadStack(
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true) context.tell(note);
-  const [builders, isStored] = [withBuilders(parts.services, uploaded.services), !!stored];
-  return { ...placed, adoption, builders, compose, data, isStored, loaded, parts, profiles, stack };
+  return {
+    ...placed,
+    adoption,
+    builders: withBuilders(parts.services, uploaded.services),
+    compose,
+    data,
+    loaded,
+    parts,
+    profiles,
+    stack,
+    isStored: !!stored,
+    storedImages: stored?.project.images ?? [],
+  };
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

@@ -117,7 +117,11 @@ export class FileLoader {
     const lookup = keepsVariables ? undefined : variables.substitute;
     const tree = interpolateTree(document, { lookup, problems, budget, vet: stored.vet });
     const reading = { problems, budget, home, folder, path: "", keepsVariables };
-    return fileShape.read(tree, { ...reading, lookup: variables.lookup });
+    return fileShape.read(tree, {
+      ...reading,
+      lookup: (name, at) =>
+        stored.vetKey(name, at, document.place) ? variables.lookup(name) : undefined,
+    });
   }
 
   #nameOf(path: string): string {

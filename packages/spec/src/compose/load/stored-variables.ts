@@ -18,6 +18,8 @@ export interface StoredOptions {
 export interface VariableUse {
   /** From the user's environment and env files. */
   readonly supplied: readonly Pick<ProjectVariable, "file" | "name" | "value">[];
+  /** The names of the shell's variables that choose what is released, such as a commit's tag. */
+  readonly versions: readonly string[];
   /** From the swarm, including the removed ones that the files have asked for. */
   readonly taken: readonly ProjectVariable[];
   /** The deployers' variables that name an image. */
@@ -27,7 +29,15 @@ export interface VariableUse {
 }
 
 /** In a shell, these describe the machine or a single command, and not the project. */
-const personalNames = /^(?:COMPOSE_\w+|HOME|HOSTNAME|LOGNAME|PATH|PWD|USER|USERNAME|USERPROFILE)$/i;
+const personalNames =
+  /^(?:(?:COMPOSE|XDG)_\w+|HOME|HOSTNAME|LOGNAME|PATH|PWD|SHELL|SSH_AUTH_SOCK|SWARM_CREDENTIAL|TERM|TMPDIR|USER|USERNAME|USERPROFILE)$/i;
+/** The names that CI systems give to a commit, its branch and its tag. */
+const commitNames = /^(?:CI_COMMIT_|GIT(?:HUB)?_(?:COMMIT|REF|SHA))/;
+
+/** A password may be a build's argument too, but then the service also gets it. */
+function isVersion(keys: ReadonlySet<string>): boolean {
+  return keys.has("image") || (keys.has("build") && keys.isSubsetOf(new Set(["build", "labels"])));
+}
 
 export class StoredVariables implements StoredEnvFiles {
   readonly #problems: Problems;
@@ -37,6 +47,11 @@ export class StoredVariables implements StoredEnvFiles {
   readonly #taken = new Set<ProjectVariable>();
   readonly #inImages = new Set<ProjectVariable>();
   readonly #envFiles = new Set<string>();
+  /** For each variable of the shell, the keys of services that use it. */
+  readonly #shellKeys = new Map<string, Set<string>>();
+  /** The deployers' variables in services' environments, by the entry's name. An env file can refer to an entry. */
+  readonly #inEnvironments = new Map<string, ProjectVariable>();
+  #shell: Variables | undefined;
   /** The project's variables in the checkout, as far as they have been read. */
   #local: Variables | undefined;
   /** The project directory, to which the names of env files are relative. */
@@ -56,12 +71,16 @@ export class StoredVariables implements StoredEnvFiles {
     const supplied = [...this.#supplied.values()];
     useMore();
     const [taken, inImages] = [[...this.#taken], [...this.#inImages]];
-    return { supplied, taken, inImages, envFiles: [...this.#envFiles] };
+    const versions = [...this.#shellKeys].flatMap(([name, keys]) =>
+      commitNames.test(name) || isVersion(keys) ? name : [],
+    );
+    return { supplied, versions, taken, inImages, envFiles: [...this.#envFiles] };
   }
 
   /** Returns the project's variables: the checkout's, and then the stored ones. */
   complete(local: Variables, shell: Variables): Variables {
     this.#local = local;
+    this.#shell = shell;
     const note = (name: string, value: string | undefined): string | undefined =>
       personalNames.test(name) && shell.substitute(name) !== undefined
         ? value
@@ -82,16 +101,32 @@ export class StoredVariables implements StoredEnvFiles {
 
   guard(lookup: Lookup, path: string): Lookup {
     const place = { file: path, line: 1, column: 1 };
-    return (name) => (this.#allows(this.#findForeign(name), place) ? lookup(name) : undefined);
+    return (name) => {
+      if (!this.#allows(this.#findForeign(name), place)) return undefined;
+      const value = lookup(name);
+      if (value === undefined) this.#allows(this.#inEnvironments.get(name), place);
+      return value;
+    };
   }
 
   readonly vet: Vet = (name, node, keys) => {
+    const [section, , key = "", item = ""] = keys;
+    if (section === "services") this.#noteKey(name, key);
     const variable = this.#findForeign(name);
     if (variable === undefined) return true;
     if (!staysInSwarm(keys, node.text)) return this.#allows(variable, node.place);
-    if (keys[2] === "image") this.#inImages.add(variable);
+    if (key === "image") this.#inImages.add(variable);
+    if (key === "environment")
+      this.#inEnvironments.set(item === "[]" ? node.text.replace(/=.*/s, "") : item, variable);
     return true;
   };
+
+  /** Like `vet`, for a name without a value in an environment or in a build's arguments. */
+  vetKey(name: string, path: string, place: Place | undefined): boolean {
+    const isBuild = path.endsWith(".build.args");
+    this.#noteKey(name, isBuild ? "build" : "environment");
+    return !isBuild || this.#allows(this.#findForeign(name), place);
+  }
 
   has(path: string): boolean {
     return this.#byFile.has(relativePath(this.folder, path));
@@ -110,6 +145,11 @@ export class StoredVariables implements StoredEnvFiles {
       names: [...own.names, ...lacking.flatMap(({ isRemoved, name }) => (isRemoved ? [] : name))],
       lookup: (name) => this.#supply(file, name, own.lookup(name)) ?? this.#take(file, name),
     };
+  }
+
+  #noteKey(name: string, key: string): void {
+    if (this.#shell?.substitute(name) === undefined) return;
+    this.#shellKeys.set(name, new Set(this.#shellKeys.get(name)).add(key));
   }
 
   #supply(file: string, name: string, value: string | undefined): string | undefined {

@@ -151,5 +151,5 @@ export const pairs: Shape<Pairs> = pairsOf({ alone: () => "" });
 
 /** A key without a value takes the project variable of the same name, or null if that is unset. */
 export const variables: Shape<Pairs<string | null>> = pairsOf<string | null>({
-  alone: (key, { lookup }) => lookup(key) ?? null,
+  alone: (key, { lookup, path }) => lookup(key, path) ?? null,
 });

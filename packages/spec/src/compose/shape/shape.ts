@@ -1,7 +1,6 @@
 // A shape describes one part of a Compose file: which syntax is accepted, how it is normalized, and how a later file is
 // merged onto an earlier one.
 import type { Parsed } from "../../parse/index.ts";
-import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Budget } from "../source/size.ts";
 import { describeTree, type Tree } from "../source/tree.ts";
@@ -16,8 +15,8 @@ export interface Reading {
   readonly folder: string;
   /** The user's home directory, for expanding `~`. */
   readonly home: string | undefined;
-  /** Looks up project variables, for keys that have no value. */
-  readonly lookup: Lookup;
+  /** Looks up project variables, for keys that have no value. `path` is that of their mapping. */
+  readonly lookup: (name: string, path: string) => string | undefined;
   /** Set when interpolation is disabled, so any string may still contain variables. */
   readonly keepsVariables?: boolean;
 }

@@ -94,7 +94,7 @@ export const stackFilesDiff: AnyCommand = defineCommand<
     const own = { ...flags, revision: undefined, uploadBinds: before.project.uploadsBinds };
     const after =
       flags.to === undefined
-        ? { title: "checkout", files: (await readCheckout(context, own, projectName)).files }
+        ? { title: "checkout", files: await readCheckout(context, own, projectName) }
         : toFileSet(await loadStoredFiles(context.client, projectName, flags.to));
     context.write(compareFiles(toFileSet(before), after));
   },

@@ -9,7 +9,7 @@ import {
 } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
-import { hasStatus, isOutOfSequence, RpcError } from "../../client/rpc-error.ts";
+import { hasStatus, isOutOfSequence, RpcError, skipFailure } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { isNewRevision, writeMessage } from "../../operations/history/messages.ts";
@@ -36,6 +36,8 @@ import {
 export interface RevisionHooks {
   /** Runs under the lease, before anything changes. */
   readonly onBegin?: (() => Promise<void>) | undefined;
+  /** Runs under the lease, after a failure that has left every service as it was. */
+  readonly onUndone?: (() => Promise<void>) | undefined;
   /** Receives the number of the revision that describes the change, once or twice. A failure is only a warning. */
   readonly onRevision?: ((number: number) => Promise<void>) | undefined;
 }
@@ -90,10 +92,23 @@ export async function withRevision(
       const outcome = error instanceof CliError ? errorOutcomes[error.kind] : undefined;
       if (outcome !== undefined && changes !== "")
         await tolerate(context, recordAfter(context, change, changes, outcome));
+      await reportUndone(context, change, lease).catch(skipFailure);
       throw error;
     }
     await tolerate(context, recordAfter(context, change, changes, undefined));
   });
+}
+
+async function reportUndone(
+  context: CommandContext,
+  { onUndone, present, stack }: Started,
+  lease: DeploymentLease,
+): Promise<void> {
+  if (onUndone === undefined || context.signal.aborted) return;
+  const specs = specsOf(await loadPresent(context, stack), stack);
+  if (describeDifferences(specsOf(present, stack), specs).length > 0) return;
+  await lease.check();
+  await onUndone();
 }
 
 /** Empty if the change needs no revision. It needs one if it ends an unfinished deployment, even without a write. */

@@ -1,7 +1,7 @@
 // Builds the images of a stack's services with the user's Docker. Nothing reaches the swarm until the plan is applied.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Node, ServiceSpec } from "@swarmkit/proto/types";
+import type { Node, ProjectImage, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, meetsConstraints } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { formatPlatform, toPlacementPlatform } from "@swarmkit/spec/images";
@@ -137,13 +137,20 @@ function choosePlatform(
 }
 
 export function withImage(spec: ServiceSpec, { reference, saved }: LocalImage): ServiceSpec {
-  const { container, placement = defaultPlacement } = spec.task;
   const platforms = [toPlacementPlatform(saved.platform)];
+  return withPinnedImage(spec, { image: reference, platforms });
+}
+
+export function withPinnedImage(
+  spec: ServiceSpec,
+  { image, platforms }: Pick<ProjectImage, "image" | "platforms">,
+): ServiceSpec {
+  const { container, placement = defaultPlacement } = spec.task;
   return {
     ...spec,
     task: {
       ...spec.task,
-      container: container && { ...container, image: reference },
+      container: container && { ...container, image },
       placement: { ...placement, platforms },
     },
   };

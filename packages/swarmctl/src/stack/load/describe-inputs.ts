@@ -21,7 +21,12 @@ export function describeFiles({ sources, variables }: LoadedProject, directory: 
       : show(path);
   });
   const taken = new Set(variables.taken.flatMap(({ isRemoved, name }) => (isRemoved ? [] : name)));
-  const stored = taken.size === 0 ? [] : [`stored variables (${nameSome([...taken])})`];
+  // Whoever has an env file may have deleted a line, and expect the variable to be gone.
+  const hasEnvFile = [...sources.envFiles, ...variables.envFiles].some((path) =>
+    sources.others.includes(path),
+  );
+  const advice = hasEnvFile ? "; to unset one, run 'swarmctl stack env rm'" : "";
+  const stored = taken.size === 0 ? [] : [`stored variables (${nameSome([...taken])})${advice}`];
   return `Using ${toPrintable([...files, ...sources.others.map(show), ...stored].join(", "))}\n`;
 }
 

@@ -1,10 +1,12 @@
 // Stores the project with a deployment or a rollback, and says what a removal leaves behind.
 
-import { withIntent } from "@swarmkit/spec/admission";
+import type { ProjectVariable } from "@swarmkit/proto/types";
+import { nameRisk, withIntent } from "@swarmkit/spec/admission";
 import type { VariableUse } from "@swarmkit/spec/compose";
 import { keepProjectRow, readSetting } from "@swarmkit/spec/defaults";
 import { projectFilesBytesMax } from "@swarmkit/spec/deployments";
 import { nameSome } from "@swarmkit/spec/parse";
+import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
@@ -13,6 +15,7 @@ import { needsConsent, type Risk } from "../../operations/risks.ts";
 import type { RevisionHooks } from "../history/record-revision.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
+import { listBuiltImages } from "./kept-parts.ts";
 import type { Authority } from "./limit-rights.ts";
 import type { OpenProject } from "./open-project.ts";
 import { type PackedFiles, packFiles, saveFiles } from "./project-files.ts";
@@ -23,8 +26,12 @@ export interface ProjectPlan {
   readonly authority: Authority | undefined;
   /** Describes a deployment of stored files in the history. */
   readonly message: string | undefined;
-  /** Empty if the swarm has them all. */
-  readonly variables: VariableUse["supplied"];
+  /** The stored variables, as they were when the files were loaded. */
+  readonly known: readonly ProjectVariable[];
+  /** The checkout's variables, if they are to be stored. */
+  readonly supplied: VariableUse["supplied"];
+  /** The risks that the user has accepted by choosing a version in the shell. */
+  readonly chosen: readonly string[];
   readonly files: PackedFiles | undefined;
 }
 
@@ -40,38 +47,38 @@ export async function planProject<Prepared extends Planned>(
   open: OpenProject,
   prepared: Prepared,
 ): Promise<Prepared & { readonly project: ProjectPlan }> {
-  const { authority, files, stored } = open;
+  const { authority, files, stored, variables: known } = open;
   const { input, plan, risks = [] } = prepared;
+  const { stack } = plan;
   const message = stored && `stored files of revision ${stored.version.revision}`;
-  const unkept = { authority, message, variables: [], files: undefined };
+  const unkept = { authority, message, known, supplied: [], chosen: [], files: undefined };
   const isKept = plan.services.some((step) =>
     readSetting(keepProjectRow, toPlannedSpec(step), input.present.cluster),
   );
   if (!isKept || plan.isRedacted) return { ...prepared, project: unkept };
   // The env files of stored files are empty, unless their writer has made them otherwise.
-  const variables = stored ? [] : files.loaded.variables.supplied;
+  const supplied = stored ? [] : files.loaded.variables.supplied;
+  const chosen = files.loaded.variables.versions.map((name) => nameRisk("revert", stack, name));
   const checked = await context.client
-    .call("CheckVariables", { stack: plan.stack, variables })
+    .call("CheckVariables", { stack, variables: supplied })
     .catch(ignoring("UNIMPLEMENTED"));
   if (checked === undefined) return { ...prepared, project: unkept };
-  const own = checked.findings.filter(needsConsent);
+  const own = checked.findings.filter((it) => needsConsent(it) && !chosen.includes(it.risk ?? ""));
+  // After a deployment of single services, the others may not match these files.
+  const packed = input.stack.isPartial ? undefined : collectFiles(context, open, input);
   return {
     ...prepared,
     risks: [...risks.filter(({ risk }) => !own.some((it) => it.risk === risk)), ...own],
-    project: {
-      ...unkept,
-      variables: checked.isChange ? variables : [],
-      // The other services may not match these files.
-      files: input.stack.isPartial ? undefined : collectFiles(context, open),
-    },
+    project: { ...unkept, supplied, chosen, files: packed },
   };
 }
 
 function collectFiles(
   { tell }: CommandContext,
   { files, flags, recorded, stored }: OpenProject,
+  input: PlanInput,
 ): PackedFiles | undefined {
-  const data = packFiles(recorded.collect(files, flags));
+  const data = packFiles({ ...recorded.collect(files, flags), images: listBuiltImages(input) });
   if (data !== undefined) return { data, limit: stored?.version.limit };
   const why = `with its configs, they exceed ${projectFilesBytesMax / 1024} KiB when compressed`;
   tell(`Note: the swarm does not store the stack's files: ${why}\n`);
@@ -84,16 +91,63 @@ export function storeWithDeployment(
   stack: string,
   project: ProjectPlan | undefined,
 ): RevisionHooks {
+  if (project === undefined) return {};
   const { acceptedRisks = [], client } = context;
-  const { files, variables = [] } = project ?? {};
-  const request = withIntent({ stack, variables, isDeployment: true }, { acceptedRisks });
+  const { chosen, files, supplied } = project;
+  const known = new Map(project.known.map((it) => [keyOf(it), it]));
+  let written: typeof supplied = [];
   return {
     // A colleague who finishes an interrupted deployment must use the same values.
     async onBegin() {
-      if (variables.length > 0) await client.call("UpdateVariables", request);
+      const touched = await findTouched(context, stack, project);
+      written = supplied.filter((it) => {
+        const old = touched.has(keyOf(it)) ? undefined : known.get(keyOf(it));
+        // An administrator confirms a deployer's value by repeating it.
+        return old?.isRemoved !== false || old.value !== it.value || old.limit !== undefined;
+      });
+      const request = { stack, variables: written, isDeployment: true };
+      const intent = { acceptedRisks: [...acceptedRisks, ...chosen] };
+      if (written.length > 0) await client.call("UpdateVariables", withIntent(request, intent));
+    },
+    async onUndone() {
+      const variables = written.map(
+        (it) => known.get(keyOf(it)) ?? { ...it, value: "", isRemoved: true },
+      );
+      if (written.length > 0)
+        await client.call("UpdateVariables", { stack, variables, isUndo: true });
     },
     onRevision: files && ((revision) => saveFiles(context, stack, revision, files)),
   };
+}
+
+/**
+ * Returns the keys of the variables that were changed during the build or a question. Throws CliError unless the
+ * checkout has its own values for them, which the leader can judge.
+ */
+async function findTouched(
+  { client }: CommandContext,
+  stack: string,
+  { known, supplied }: ProjectPlan,
+): Promise<ReadonlySet<string>> {
+  const { variables } = await findStoredProject(client, stack);
+  const toStamps = (all: readonly ProjectVariable[]): ReadonlyMap<string, string> =>
+    new Map(all.map((it) => [keyOf(it), `${toMs(it.updatedAt)} ${it.author}`]));
+  const [before, after] = [toStamps(known), toStamps(variables)];
+  const touched = [...known, ...variables].filter(
+    (it) => before.get(keyOf(it)) !== after.get(keyOf(it)),
+  );
+  const own = new Set(supplied.map(keyOf));
+  const names = new Set(touched.flatMap((it) => (own.has(keyOf(it)) ? [] : it.name)));
+  if (names.size === 0) return new Set(touched.map(keyOf));
+  throw new CliError("conflict", {
+    what: `stack ${stack} was not deployed`,
+    why: `another client has changed the stored ${nameSome([...names])} in the meantime`,
+    remedy: "deploy again",
+  });
+}
+
+function keyOf({ file, name }: Pick<ProjectVariable, "file" | "name">): string {
+  return `${name}=${file}`;
 }
 
 /** A rollback's revision gets the files of the one that it returns to. They are read first, because that one may be pruned. */

@@ -1,14 +1,16 @@
 // The swarm stores neither build contexts nor the files of secrets. A deployment of stored files keeps what was made
 // from them.
 
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { defaultPlacement } from "@swarmkit/spec";
+import { getCodec } from "@swarmkit/proto";
+import type { ProjectImage } from "@swarmkit/proto/types";
 import type { LoadedProject, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { withPinnedImage } from "../load/build-images.ts";
 import { loadData } from "../load/load-data.ts";
 import { isVersionOf, type WantedData } from "../plan/data-plan.ts";
-import { unfoldPresent } from "../plan/pod-parts.ts";
+import type { PlanInput } from "../plan/plan.ts";
+import { unfoldStack } from "../plan/pod-parts.ts";
 
 const remedy = "deploy from the project's directory";
 
@@ -44,30 +46,35 @@ export async function loadStoredData(
   return [...kept, ...(await loadData(context, { ...stack, secrets }, problems))];
 }
 
-/** Returns, by service name, a function that sets the image that the service runs now. */
+/** Returns the built images of a plan. */
+export function listBuiltImages({ images, stack }: PlanInput): readonly ProjectImage[] {
+  return selectBuilt(unfoldStack(stack).services).flatMap(({ name, spec }) => {
+    const task = images.get(name)?.(getCodec("ServiceSpec").create(spec)).task;
+    const [image, platforms = []] = [task?.container?.image, task?.placement?.platforms];
+    return image === undefined ? [] : { service: name, image, platforms };
+  });
+}
+
+/**
+ * Returns, by service name, a function that sets the image that was built with the files. The image that the service
+ * runs now may be a deployer's, and must not get the rights of an administrator's files.
+ */
 export function keepBuiltImages(
   parts: readonly StackService[],
-  deployed: ReadonlyMap<string, Service>,
-): ReadonlyMap<string, (spec: ServiceSpec) => ServiceSpec> {
-  const present = unfoldPresent(deployed, parts);
-  const images = parts.flatMap(({ build }) => build?.image ?? []);
-  const built = parts.filter(({ spec }) => images.includes(spec.task?.container?.image ?? ""));
+  images: readonly ProjectImage[],
+): PlanInput["images"] {
   return new Map(
-    built.map(({ key, name }) => {
-      const running = present.get(name)?.spec.task;
-      if (running !== undefined) return [name, (spec) => withImageOf(running, spec)];
-      const why = "it has no image yet, and build contexts are not stored";
+    selectBuilt(parts).map(({ key, name }) => {
+      const built = images.find(({ service }) => service === name);
+      if (built !== undefined) return [name, (spec) => withPinnedImage(spec, built)];
+      const why = "its image was not built with these files, and build contexts are not stored";
       throw new CliError("failed", { what: `cannot build services.${key}`, why, remedy });
     }),
   );
 }
 
-function withImageOf(running: ServiceSpec["task"], spec: ServiceSpec): ServiceSpec {
-  const { container, placement = defaultPlacement } = spec.task;
-  const task = {
-    ...spec.task,
-    container: container && { ...container, image: running.container?.image ?? "" },
-    placement: { ...placement, platforms: running.placement?.platforms ?? [] },
-  };
-  return { ...spec, task };
+/** A service can use the image that another one builds. */
+function selectBuilt(parts: readonly StackService[]): readonly StackService[] {
+  const images = parts.flatMap(({ build }) => build?.image ?? []);
+  return parts.filter(({ spec }) => images.includes(spec.task?.container?.image ?? ""));
 }

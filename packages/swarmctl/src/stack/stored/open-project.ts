@@ -52,8 +52,6 @@ export type SourceFlags = FlagValues<
       readonly quiet: boolean;
       readonly uploadBinds: boolean;
       readonly withRegistryAuth: boolean;
-      /** No flag sets it. A user interface passes the files that its user has edited. */
-      readonly storedFiles: StoredFiles;
     }
 >;
 
@@ -65,6 +63,8 @@ export interface OpenProject<Flags extends SourceFlags = SourceFlags> {
   readonly files: StackFiles;
   /** Undefined for a checkout. */
   readonly stored: StoredFiles | undefined;
+  /** All that the swarm stores, whether or not the files use them. */
+  readonly variables: readonly ProjectVariable[];
   readonly recorded: RecordedFiles;
   readonly authority: Authority | undefined;
 }
@@ -103,7 +103,8 @@ export async function openProject<Flags extends SourceFlags>(
   const files = stored ? { ...own, loaded: withoutBuildSecrets(own.loaded) } : own;
   checkImages(files.loaded, flags, stored);
   const authority = findAuthority(files.loaded, stored);
-  return { context: limitRights(context, authority), flags, files, stored, recorded, authority };
+  const limited = limitRights(context, authority);
+  return { context: limited, flags, files, stored, variables, recorded, authority };
 }
 
 /** Returns the files that a deployment from the checkout would store. */
@@ -111,7 +112,7 @@ export async function readCheckout(
   given: CommandContext,
   flags: SourceFlags,
   name: string,
-): Promise<ProjectFiles> {
+): Promise<ProjectFiles["files"]> {
   const { context, files, recorded } = await openProject(given, flags, name);
   // Only the reads matter here. A file that is missing is a difference.
   const problems = new files.compose.Problems();
@@ -119,7 +120,7 @@ export async function readCheckout(
   const stack = await uploadBinds(context, written, problems, flags.uploadBinds === true);
   await loadData(context, { ...stack, secrets: [] }, problems);
   await loadSeccompProfiles(context, stack.services, problems);
-  return recorded.collect(files, flags);
+  return recorded.collect(files, flags).files;
 }
 
 async function chooseSource<Flags extends SourceFlags>(
@@ -127,7 +128,7 @@ async function chooseSource<Flags extends SourceFlags>(
   flags: Flags,
   given: string | undefined,
 ): Promise<{ flags: Flags; name: string | undefined; stored?: StoredFiles }> {
-  if (!flags.stored && !flags.revision && !flags.storedFiles) return { flags, name: given };
+  if (!flags.stored && !flags.revision) return { flags, name: given };
   const local = localFlags.find((key) => flags[key]);
   if (local !== undefined)
     throw usageError(
@@ -136,7 +137,7 @@ async function chooseSource<Flags extends SourceFlags>(
       "omit the flag, or deploy from the project's directory",
     );
   const name = await chooseStack(context, given);
-  const stored = flags.storedFiles ?? (await loadStoredFiles(context.client, name, flags.revision));
+  const stored = await loadStoredFiles(context.client, name, flags.revision);
   const { author, revision } = stored.version;
   if (stored.isOutdated)
     throw new CliError("failed", {

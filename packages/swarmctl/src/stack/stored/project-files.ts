@@ -15,7 +15,6 @@ import { findStoredProject, unsupported } from "./variables.ts";
 
 const expandedBytesMax = 8 * 2 ** 20;
 
-/** To deploy edited files, change `project` and keep `version`, whose limit still applies to them. */
 export interface StoredFiles {
   readonly version: ProjectVersion;
   readonly project: ProjectFiles;

@@ -44,7 +44,7 @@ export class RecordedFiles {
   collect(
     { loaded }: StackFiles,
     flags: FlagValues<{ build: boolean; profile: readonly string[]; uploadBinds: boolean }>,
-  ): ProjectFiles {
+  ): Omit<ProjectFiles, "images"> {
     const { environment } = this.context;
     const { sources, variables } = loaded;
     const toName = (path: string): string => nameIn(loaded.folder, path);

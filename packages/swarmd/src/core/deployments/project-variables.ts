@@ -47,7 +47,6 @@ const digestLength = 12;
 
 interface Update {
   readonly project: StoredProject;
-  readonly isChange: boolean;
   readonly proposed: readonly ProposedVariable[];
 }
 
@@ -57,10 +56,9 @@ export function checkVariables(
   context: RequestContext,
   hash: Hash,
 ): Outcome<CheckVariablesResponse> {
-  const update = planUpdate(readProject(view, request.stack), request, context, hash);
-  if (!update.ok) return update;
-  const { isChange, proposed } = update.value;
-  return succeed({ findings: review(view, proposed, request), isChange });
+  const changes = { ...request, isDeployment: true, isUndo: false };
+  const update = planUpdate(readProject(view, request.stack), changes, context, hash);
+  return update.ok ? succeed({ findings: review(view, update.value.proposed, request) }) : update;
 }
 
 export function updateVariables(
@@ -76,14 +74,14 @@ export function updateVariables(
   const base = forgets ? { ...stored, variables: [] } : stored;
   const removals = (removesAll ? base.variables : []).map((it) => ({ ...it, isRemoved: true }));
   const variables = [...removals, ...request.variables];
-  const update = planUpdate(base, { stack, variables }, context, hash);
+  const update = planUpdate(base, { ...request, variables }, context, hash);
   if (!update.ok) return update;
-  const { isChange, project, proposed } = update.value;
+  const { project, proposed } = update.value;
   const findings = isDeployment ? review(tx, proposed, request) : [];
   const error = findings.find(({ severity }) => severity === "error");
   if (error !== undefined) return refuseWith(error.status, error);
   if (forgets) removeInternalSecret(tx, secretHistoriesName(stack));
-  if (isChange || forgets) putProject(tx, stack, project);
+  if (!isEqual(project.variables, stored.variables)) putProject(tx, stack, project);
   return succeed(withFindings({}, findings));
 }
 
@@ -99,7 +97,7 @@ function review(
 
 function planUpdate(
   old: StoredProject,
-  { stack, variables: changes }: CheckVariablesRequest,
+  { isDeployment, isUndo, stack, variables: changes }: Omit<UpdateVariablesRequest, "removesAll">,
   context: RequestContext,
   hash: Hash,
 ): Outcome<Update> {
@@ -113,19 +111,26 @@ function planUpdate(
   for (const change of changes) {
     const { isRemoved, name, value } = change;
     const before = all.get(keyOf(change));
+    const digest = (text: string): string => hash(`${salt}${name}=${text}`).slice(-digestLength);
+    if (isUndo) {
+      const restored = before?.author === stamp.author ? undo(before, change, digest) : before;
+      if (restored === undefined) all.delete(keyOf(change));
+      else all.set(keyOf(change), restored);
+      continue;
+    }
     if (isRemoved && before === undefined)
       return refuse("not-found", `stack ${stack} has no stored variable ${name}`);
-    const digest = (text: string): string => hash(`${salt}${name}=${text}`).slice(-digestLength);
-    all.set(keyOf(change), applyChange(before, change, stamp, digest));
+    const after = applyChange(before, change, stamp, digest);
+    const earlier = isDeployment ? toEarlier(before, digest) : undefined;
+    if (after !== before) all.set(keyOf(change), { ...after, earlier });
     if (before === undefined || isRemoved || before.value === value) continue;
     const wasReplaced = before.replaced.includes(digest(value));
     proposed.push({ stack, name, author: before.author, isCleared: value === "", wasReplaced });
   }
   const variables = withoutOldRemovals([...all.values()]);
-  const isChange = !isEqual(variables, old.variables);
   const bytes = encodeUtf8(JSON.stringify(variables)).length;
   if (variables.length > variablesMax || bytes > variablesBytesMax) return refuseSize(stack);
-  return succeed({ project: { ...old, salt, variables }, isChange, proposed });
+  return succeed({ project: { ...old, salt, variables }, proposed });
 }
 
 /** Repeating a value vouches for it if the writer is an administrator, and otherwise changes nothing. */
@@ -133,7 +138,7 @@ function applyChange(
   before: StoredVariable | undefined,
   { file, isRemoved, name, value: given }: ProjectVariable,
   stamp: Stamp,
-  digest: (value: string) => string,
+  digest: Hash,
 ): StoredVariable {
   const value = isRemoved ? "" : given;
   const isSame = before?.value === value && before.isRemoved === isRemoved;
@@ -141,7 +146,28 @@ function applyChange(
   const earlier = [...(before?.replaced ?? []), ...(before?.value ? [digest(before.value)] : [])];
   const current = digest(value);
   const replaced = earlier.filter((it) => it !== current).slice(-replacedValuesMax);
-  return { ...before, name, file, value, isRemoved, replaced, ...stamp };
+  // Clients tell by the time whether a variable has changed since they read it.
+  const at = Math.max(stamp.at, (before?.at ?? 0) + 1);
+  return { ...before, name, file, value, isRemoved, replaced, ...stamp, at };
+}
+
+function toEarlier(before: StoredVariable | undefined, digest: Hash): StoredVariable["earlier"] {
+  if (before === undefined) return "none";
+  const { at, author, isRemoved, limit, replaced, value } = before;
+  return { at, author, limit, isRemoved, replaced, digest: digest(value) };
+}
+
+/** Returns undefined if the deployment has created the variable. */
+function undo(
+  current: StoredVariable,
+  { isRemoved, value }: ProjectVariable,
+  digest: Hash,
+): StoredVariable | undefined {
+  const { earlier } = current;
+  if (earlier === "none") return isRemoved ? undefined : current;
+  if (earlier?.digest !== digest(value)) return current;
+  const { digest: _, ...restored } = earlier;
+  return { ...current, ...restored, limit: earlier.limit, value, earlier: undefined };
 }
 
 /** Makes room by forgetting an administrator's removals, which limit nobody. */

@@ -24,6 +24,13 @@ export interface StoredVariable extends Stamp {
   readonly isRemoved: boolean;
   /** Salted digests of the earlier values, oldest first. No response has them. */
   readonly replaced: readonly string[];
+  /** Set if a deployment has made the last change, so that it can take the change back. */
+  readonly earlier?: EarlierVariable | "none" | undefined;
+}
+
+/** The client supplies the value again, and the digest confirms it. */
+export interface EarlierVariable extends Stamp, Pick<StoredVariable, "isRemoved" | "replaced"> {
+  readonly digest: string;
 }
 
 export interface StoredVersion extends Stamp {
