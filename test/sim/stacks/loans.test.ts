@@ -201,6 +201,61 @@ test.each([
   expect(listLoans(lender.view)).toEqual(before);
 });
 
+const file = { x: { file: "./data/x" } };
+const withBuild = (build: object, more = {}) => project({ web, api: { build } }, more);
+
+test.each<[string, TeamCommand, string?]>([
+  ["a config", project({ web: { ...web, configs: ["x"] } }, { configs: file })],
+  ["a secret", project({ web: { ...web, secrets: ["x"] } }, { secrets: file })],
+  ["an env file", project({ web: { ...web, env_file: "data/x" } })],
+  ["an env file that links there", project({ web: { ...web, env_file: "link.env" } })],
+  ["an included file", project({ web }, { include: ["data/x"] })],
+  ["an extended file", project({ web, api: { extends: { file: "data/x", service: "a" } } })],
+  ["a seccomp profile", project({ web: { ...web, security_opt: ["seccomp=data/x"] } })],
+  ["a Compose file", project({ web }), `${deploy} -f ${data}/x`],
+  ["a file of variables", project({ web }), `${deploy} --env-file data/x`],
+  ["an upload", project({ web: { ...web, volumes: [".:/x:ro"] } }), `${deploy} --upload-binds`],
+  ["a build context", withBuild({ context: "data" })],
+  ["a build context around it", withBuild({ context: "." })],
+  ["another context", withBuild({ context: "api", additional_contexts: { x: "data/x" } })],
+  ["a Dockerfile", withBuild({ context: "api", dockerfile: "../data/x" })],
+  ["a build secret", withBuild({ context: "api", secrets: ["x"] }, { secrets: file })],
+  ["a build's key", withBuild({ context: "api", ssh: [`key=${data}/x`] })],
+  ["a build cache", withBuild({ context: "api", cache_to: ["type=local,dest=data/x"] })],
+  ["a new secret", {}, "secret create x data/x"],
+  ["a new config", {}, "config create x link.env"],
+  ["a service's env file", {}, "service create -d --env-file data/x nginx"],
+  ["a copy to a task", {}, "task cp data/x shop_web.1:/x"],
+  ["a copy from a task", {}, "task cp shop_web.1:/x data/x"],
+])("root does not open %s in a lent directory", async (_, { files }, line = deploy) => {
+  lender.links.set("/srv/shop/link.env", "data/x").set(`${data}/x`, "/etc/shadow");
+  const { exitCode, stderr } = await lender.attempt(line, { files: { ...files, "data/x": "{}" } });
+  expect(stderr).toMatch(/shop\/data(, which)? has been lent to stack shop, whose containers/);
+  expect(exitCode).toBe(1);
+  expect(lender.engine.builds).toEqual([]);
+});
+
+test.each([
+  ["data", true],
+  ["# files\n/data/\r\n!README.md", true],
+  ["**/data", true],
+  ["*\n!src", true],
+  ["data/*", false],
+  ["data\n!data/keep", false],
+  ["data\n!**/*.md", false],
+])("a build context around a lent directory, with the .dockerignore %j", async (list, isBuilt) => {
+  const files = { ...withBuild({ context: "." }).files, ".dockerignore": list };
+  const { stderr } = await lender.attempt(`${deploy} --dry-run`, { files });
+  expect(stderr.includes("add the line data at the end")).toBe(!isBuilt);
+  expect(lender.engine.builds.splice(0)).toHaveLength(Number(isBuilt));
+});
+
+test("another node's loan does not restrict the local files", async () => {
+  const { files } = project({ web: { ...web, env_file: "data/y" } });
+  const checkout = { ...server, hostname: "node-3", addresses: ["10.9.0.3"] };
+  await lender.must(`${deploy} --dry-run`, { checkout, files: { ...files, "data/y": "A=1" } });
+});
+
 test("a task is entered only on a node that the loan covers", () => {
   const [task] = lender.tasks;
   const scope = { user: ci, view: lender.view };

@@ -6,6 +6,7 @@ import { parseCredential } from "../../../packages/swarmctl/src/client/tls/crede
 import { findKeyId } from "../../../packages/swarmctl/src/client/tls/user-key.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { FakeEngine } from "../../../packages/swarmctl/src/testing/fake-engine.ts";
+import { fakeHost } from "../../../packages/swarmctl/src/testing/fake-host.ts";
 import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { authenticate } from "../../../packages/swarmd/src/core/access/authenticate.ts";
 import { assert } from "../../../packages/swarmd/src/core/lib/assert.ts";
@@ -44,6 +45,8 @@ export class TeamHosts extends AnsweringHosts {
   readonly engine = new FakeEngine();
   /** By user. */
   readonly credentials = new Map<string, string>();
+  /** The symbolic links of the machine on which commands run, with their targets. */
+  readonly links = new Map<string, string>();
   #caller: string | undefined;
 
   constructor() {
@@ -76,9 +79,15 @@ export class TeamHosts extends AnsweringHosts {
   async attempt(line: string, { by, environment, ...more }: TeamCommand = {}) {
     this.#caller = by;
     const credential = by && { SWARM_CREDENTIAL: this.credentials.get(by) };
+    const checkout = more.checkout ?? (by ? laptop : server);
     const world = {
       environment: { ...environment, ...credential },
       openLocalEngine: async () => this.engine,
+      findHost: async () => ({
+        ...fakeHost(),
+        identify: () => checkout,
+        readLink: async (path: string) => this.links.get(path),
+      }),
     };
     const program: typeof runSwarmctl = (words, options) =>
       runSwarmctl(words, { ...options, world: { ...options?.world, ...world } });
@@ -87,7 +96,7 @@ export class TeamHosts extends AnsweringHosts {
     const user = principal.kind === "user" && { user: principal };
     const result = await this.run({
       line,
-      checkout: by ? laptop : server,
+      checkout,
       program,
       ...user,
       ...more,

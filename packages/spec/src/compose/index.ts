@@ -4,6 +4,7 @@ export { toServiceName } from "./convert/names.ts";
 export { toStack } from "./convert/stack.ts";
 export type {
   BindSource,
+  BuildPaths,
   Stack,
   StackData,
   StackDependency,

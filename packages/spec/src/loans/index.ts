@@ -7,6 +7,7 @@ export {
   findOnlyNode,
   proposeLoan,
 } from "./borrowers.ts";
+export { followPath, type Route } from "./follow-path.ts";
 export {
   type HostUse,
   hostUseKinds,

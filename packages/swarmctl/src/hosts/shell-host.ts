@@ -1,5 +1,7 @@
 // Runs scripts in the local host's shell, and probes managers from this host.
+
 import { spawn } from "node:child_process";
+import { readlink } from "node:fs/promises";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { hostname, networkInterfaces } from "node:os";
 import { CliError } from "../base/errors.ts";
@@ -23,6 +25,10 @@ export class ShellHost implements ThisHost {
       all.map((it) => it.address),
     );
     return { hostname: hostname(), addresses };
+  }
+
+  readLink(path: string): Promise<string | undefined> {
+    return readlink(path).catch(() => undefined);
   }
 
   runScript(script: string): Promise<string> {

@@ -54,7 +54,7 @@ async function build(builder: string, usesLocalImages = false, output: string[] 
   writeFileSync(join(directory, "builder"), builder);
   const words = ["--tag=web:latest", "--", "."];
   const saved = await localEngine.build(
-    { words, input: "", variables: {}, usesLocalImages },
+    { words, paths: { contexts: [], files: [] }, input: "", variables: {}, usesLocalImages },
     { onOutput: (text) => output.push(text), signal: new AbortController().signal },
   );
   await saved.discard();

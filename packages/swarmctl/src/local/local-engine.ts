@@ -1,4 +1,5 @@
 // The user's own Docker, through its CLI, which knows their contexts, builders and credentials.
+
 import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -6,6 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
+import type { BuildPaths } from "@swarmkit/spec/compose";
 import { CliError } from "../base/errors.ts";
 import { isWindows } from "../base/windows.ts";
 import { readSavedImage, type SavedImage, type SavedPlatforms } from "./saved-image.ts";
@@ -14,6 +16,7 @@ import { chooseTar } from "./tar-dialect.ts";
 export interface BuildCommand {
   /** The arguments of `docker build`. */
   readonly words: readonly string[];
+  readonly paths: BuildPaths;
   readonly input: string;
   /** Added to the environment, which keeps the values out of the process list. */
   readonly variables: Readonly<Record<string, string>>;

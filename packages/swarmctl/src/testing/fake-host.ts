@@ -42,6 +42,7 @@ export function printFacts(facts: FakeHostOptions["facts"] = {}): string {
 export function fakeHost({ facts, managers = {} }: FakeHostOptions = {}): ThisHost {
   return {
     identify: () => ({ hostname: "workstation", addresses: [] }),
+    readLink: async () => undefined,
     runScript: async () => printFacts(facts),
     probeManager: async (address) => managers[address] ?? { isReached: true, clockMs: testNowMs },
   };

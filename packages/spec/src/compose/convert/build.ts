@@ -8,7 +8,7 @@ import { placeOf } from "../shape/origin.ts";
 import { isAbsolute, joinPath } from "../source/paths.ts";
 import * as restrictions from "./restrictions.ts";
 import type { ServiceReport } from "./service-report.ts";
-import type { ServiceInput, StackBuild } from "./types.ts";
+import type { BuildPaths, ServiceInput, StackBuild } from "./types.ts";
 
 /** A service that names an image is built only on request, because it may come from a registry. */
 export function isBuilt(
@@ -60,11 +60,30 @@ export function convertBuild(input: ServiceInput, report: ServiceReport): StackB
     image,
     pushedName,
     words,
+    paths: listPaths(build, input),
     source: JSON.stringify([context, inline ?? file]),
     input: inline ?? "",
     variables: secrets.variables,
     platform,
     needs,
+  };
+}
+
+function listPaths(build: ComposeBuild, input: ServiceInput): BuildPaths {
+  const { context = input.folder, dockerfile = "Dockerfile", secrets = [] } = build;
+  const others = [...(build.additional_contexts?.values() ?? [])].map((it) =>
+    toBuildContext(it, input).replace(/^oci-layout:\/\//, ""),
+  );
+  const caches = [...(build.cache_from ?? []), ...(build.cache_to ?? [])];
+  const hasFile = build.dockerfile_inline === undefined && isAbsolute(context);
+  return {
+    contexts: [context, ...others].filter(isAbsolute),
+    dockerfile: hasFile ? joinPath(context, dockerfile) : undefined,
+    files: [
+      ...secrets.flatMap(({ source }) => input.project.secrets.get(source)?.file ?? []),
+      ...[...(build.ssh?.values() ?? [])].flatMap((keys) => (keys ? keys.split(",") : [])),
+      ...caches.flatMap((it) => /(?:^|,)(?:src|dest)=([^,]+)/.exec(it)?.[1] ?? []),
+    ],
   };
 }
 

@@ -110,6 +110,7 @@ export interface StackBuild {
   readonly pushedName: string;
   /** The arguments of `docker build`, without the platform. */
   readonly words: readonly string[];
+  readonly paths: BuildPaths;
   /** Equal for builds from one context and Dockerfile, whatever their targets and arguments. */
   readonly source: string;
   /** For standard input: an inline Dockerfile. */
@@ -120,6 +121,15 @@ export interface StackBuild {
   readonly platform: string | undefined;
   /** The keys of the services whose images the build uses. */
   readonly needs: readonly string[];
+}
+
+/** What Docker opens on this machine for a build. */
+export interface BuildPaths {
+  /** The main context comes first, if it is local. */
+  readonly contexts: readonly string[];
+  readonly dockerfile?: string | undefined;
+  /** Secrets, SSH keys and caches. */
+  readonly files: readonly string[];
 }
 
 export interface BindSource {

@@ -12,6 +12,7 @@ import {
 import { detail } from "../../format/details.ts";
 import { formatList } from "../../format/inspect-container.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { refuseLentPath } from "../../stack/loans/lent-paths.ts";
 import { list } from "../flags/flag-records.ts";
 import { type FindItems, partListSetting } from "./list-setting.ts";
 import { asGiven, byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
@@ -89,6 +90,7 @@ async function readEnvironmentFiles(
 ): Promise<readonly Variable[]> {
   let variables: readonly Variable[] = [];
   for (const path of paths) {
+    await refuseLentPath(context, path);
     const parsed = parseEnvironmentFile(await context.readInput(path, "env-file"));
     if (!parsed.ok) {
       const what = `cannot use ${path === "-" ? "standard input" : path} for --env-file`;

@@ -28,6 +28,7 @@ import { expectVersion, tryTransaction } from "../../operations/transaction.ts";
 import { removeParts } from "../../stack/apply/remove-parts.ts";
 import { writeObject } from "../../stack/apply/steps.ts";
 import { compareSecrets } from "../../stack/check/validate-changes.ts";
+import { refuseLentPath } from "../../stack/loans/lent-paths.ts";
 import {
   type DataKind,
   type DataObject,
@@ -69,6 +70,7 @@ export function defineDataUpdate(kind: DataKind): AnyCommand {
     },
     async run(context, input) {
       const series = await loadSeries(context, kind, input.names[0]);
+      await refuseLentPath(context, findPayloadFile(input));
       const data = await context.readInput(findPayloadFile(input) ?? "-", kind);
       await update(context, series, await planTarget(context, series, data), input.flags);
     },

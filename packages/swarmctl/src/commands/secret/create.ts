@@ -9,6 +9,7 @@ import {
   payloadFlags,
 } from "../../cli/flags/payload-flags.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { refuseLentPath } from "../../stack/loans/lent-paths.ts";
 
 interface Flags extends PayloadFlags {
   readonly driver: string;
@@ -37,6 +38,7 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
       const what = `both the file ${file} and --driver were given`;
       throw usageError(what, "only one data source is allowed", "omit one of them");
     }
+    await refuseLentPath(context, file);
     const source =
       driver === undefined
         ? { data: await context.readInput(file ?? "-", "secret") }

@@ -23,11 +23,11 @@ import {
   addToHome,
   describeRootAccess,
   listLacking,
-  loadLoanRecords,
   recordLoan,
   toLoan,
   toLoanState,
 } from "../../stack/loans/host-loans.ts";
+import { loadLoanRecords } from "../../stack/loans/lent-paths.ts";
 import { nameOf, ofStack, type Present } from "../../stack/present.ts";
 
 interface Wanted {

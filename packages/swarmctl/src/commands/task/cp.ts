@@ -7,6 +7,7 @@ import { toRefusal } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findRunning } from "../../operations/task/find-running.ts";
+import { refuseLentPath } from "../../stack/loans/lent-paths.ts";
 
 interface TaskPath {
   readonly task: string;
@@ -38,6 +39,7 @@ export const taskCp: AnyCommand = defineCommand<ContainerFlags>({
         "use a command such as 'swarmctl task cp db.1:/etc/hosts .'",
       );
     }
+    await refuseLentPath(context, from ? destination : source);
     const { nodeId, containerId } = await findRunning(context, remote.task, flags.container);
     const call: ArchiveCall = (method, path, upload) =>
       context.client.callEngine({

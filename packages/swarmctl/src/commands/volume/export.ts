@@ -3,6 +3,7 @@ import { textFlag } from "../../cli/flags/flag-records.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { checkExport } from "../../operations/local-data/check-image-volumes.ts";
 import { printFindings } from "../../operations/print-findings.ts";
+import { refuseLentPath } from "../../stack/loans/lent-paths.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
@@ -29,6 +30,7 @@ export const volumeExport: AnyCommand = defineCommand<Flags>({
     const node = await findVolumeNode(context, volume, flags.node, { needsData: true });
     await noteOtherCopy(context, volume, node);
     printFindings(context, await checkExport(context, volume, node));
+    await refuseLentPath(context, path);
     const file = path && (await context.createFile(path, { replaces: flags.force === true }));
     try {
       const { body } = await callVolume(context, { node, volume, operation: "export" });

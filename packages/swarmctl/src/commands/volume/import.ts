@@ -4,6 +4,7 @@ import { nodeName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { withCopyLease } from "../../operations/local-data/requests.ts";
 import { inspectCopy } from "../../operations/local-data/volume-index.ts";
+import { refuseLentPath } from "../../stack/loans/lent-paths.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
@@ -25,6 +26,7 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
   async run(context, { names: [volume], more: [path = "-"], flags }) {
     const node = await findVolumeNode(context, volume, flags.node);
     await noteOtherCopy(context, volume, node);
+    await refuseLentPath(context, path);
     const files = await context.openLocalFiles();
     const what = `cannot import volume ${volume}`;
     const lease = { operation: "import", name: volume, nodeId: node.id } as const;

@@ -68,6 +68,7 @@ export function confine(
     findRegistryAuth: async () => undefined,
     findHost: async () => ({
       identify: () => ({ hostname: "", addresses: [] }),
+      readLink: async () => undefined,
       runScript: refuse,
       probeManager: refuse,
     }),

@@ -71,6 +71,8 @@ export interface ThisHost {
   identify(): { readonly hostname: string; readonly addresses: readonly string[] };
   /** Runs a script with `sh` and returns its output up to the timeout. Throws CliError if there is no shell. */
   runScript(script: string): Promise<string>;
+  /** Returns the target of a symbolic link, or undefined for any other path. */
+  readLink(path: string): Promise<string | undefined>;
   /** `address` is `host:port`. */
   probeManager(address: string): Promise<ManagerProbe>;
 }

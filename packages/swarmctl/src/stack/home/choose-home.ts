@@ -9,9 +9,7 @@ import { listLastWrites, type StackData } from "@swarmkit/spec/data-model";
 import type { StackHome } from "@swarmkit/spec/directories";
 import { hostPathOf } from "@swarmkit/spec/directories";
 import { takesTasks } from "@swarmkit/spec/fitness";
-import { advertisedAddressOf, privateAddressOf } from "@swarmkit/spec/overlay";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
-import type { CommandContext } from "../../operations/command/context.ts";
 import type { Present } from "../present.ts";
 import { mountsOf, type RelativeMount, type Roots, resolveIn } from "./relative-mounts.ts";
 
@@ -48,24 +46,6 @@ export function findLastNode(
 ): Node | undefined {
   const [last] = findLastWrites(facts, owner.name, path);
   return facts.present.nodes.find(({ id }) => id === last?.nodeId);
-}
-
-/** A workstation can share a node's name, or its private address, but hardly both. */
-export async function findSelf(
-  context: CommandContext,
-  nodes: readonly Node[],
-): Promise<Node | undefined> {
-  const { addresses, hostname } = (await context.findHost()).identify();
-  const { address, ssh } = context.findPlace();
-  const isLocal = address === undefined && ssh === undefined;
-  const own = addresses.filter((it) => isLocal || !/^127\.|^::1$/.test(it));
-  const matches = nodes
-    .filter(({ status }) => status.state !== "DOWN")
-    .filter((node) => own.includes(privateAddressOf(node) || advertisedAddressOf(node)));
-  const named = matches.find(({ description }) => description?.hostname === hostname);
-  if (named !== undefined || !isLocal) return named;
-  // The socket is a manager's, and swarmd's --hostname may have renamed its node.
-  return nodes.length === 1 ? nodes[0] : matches.find(({ role }) => role === "MANAGER");
 }
 
 /** A home is kept once a service uses it or it has had data. Until then, each deployment chooses it again. */

@@ -23,12 +23,12 @@ import { checkHome } from "./check-home.ts";
 import {
   chooseNode,
   findLastWrites,
-  findSelf,
   type HomeFacts,
   inferRoot,
   isEligible,
   isSettled,
 } from "./choose-home.ts";
+import { findSelf } from "./find-self.ts";
 import { confirmCopies, loadHome, loadStackState, replaceHome } from "./home-records.ts";
 import {
   findLocalRoots,

@@ -1,6 +1,6 @@
 // Finds and records the loans of a host's paths and devices. The leader and the nodes enforce them.
 
-import { findRecord, listResources, putRecord } from "@swarmkit/proto/records";
+import { findRecord, putRecord } from "@swarmkit/proto/records";
 import type { Node, Resource, ServiceSpec } from "@swarmkit/proto/types";
 import { findHome, findHost, isWithin } from "@swarmkit/spec/directories";
 import {
@@ -10,7 +10,6 @@ import {
   findOnlyNode,
   formatLoan,
   givesRoot,
-  hostUseKinds,
   type Loan,
   type LoanTerms,
   listHostPaths,
@@ -22,16 +21,8 @@ import {
 import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import { type SwarmState, toSwarmState } from "@swarmkit/spec/swarm-state";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { listHomes, replaceHome } from "../home/home-records.ts";
+import { replaceHome } from "../home/home-records.ts";
 import type { Present } from "../present.ts";
-
-/** Returns the loans and the homes of all stacks. */
-export async function loadLoanRecords(context: CommandContext): Promise<readonly Resource[]> {
-  const prefixes = hostUseKinds.map((kind) => ({
-    namePrefix: `${claimRecords.namePrefix}${kind}/`,
-  }));
-  return (await Promise.all([listResources(context.client, prefixes), listHomes(context)])).flat();
-}
 
 export function toLoanState(
   { nodes, services }: Present,

@@ -20,10 +20,10 @@ import {
   describeLoan,
   describeRootAccess,
   listLacking,
-  loadLoanRecords,
   recordLoan,
   toLoanState,
 } from "./host-loans.ts";
+import { loadLoanRecords } from "./lent-paths.ts";
 
 /** Without a terminal, and with --yes, only names the command that lends them. */
 export async function offerLoans(

@@ -23,6 +23,8 @@ import {
   toProjectOptions,
 } from "../load/load-files.ts";
 import { uploadBinds } from "../load/upload-binds.ts";
+import { guardFiles } from "../loans/guard-files.ts";
+import { listLentPaths } from "../loans/lent-paths.ts";
 import { unfoldStack } from "../plan/pod-parts.ts";
 import { chooseStack } from "../project/find-project.ts";
 import { withoutBuildSecrets } from "./kept-parts.ts";
@@ -88,16 +90,19 @@ export async function openProject<Flags extends SourceFlags>(
 ): Promise<OpenProject<Flags>> {
   const { flags, name, stored } = await chooseSource(given, givenFlags, givenName);
   const recorded = new RecordedFiles(stored ? confineToFiles(given, stored.project) : given);
-  const { context } = recorded;
-  const stack = name ?? (await findName(context, flags));
-  const variables = await revealVariables(context, stack).catch(async (error: Error) => {
+  const stack = name ?? (await findName(recorded.context, flags));
+  const [variables, lent] = await Promise.all([
+    revealVariables(given, stack),
+    stored ? [] : listLentPaths(given),
+  ]).catch(async (error: Error) => {
     // Invalid files have their own exit code, even without a manager.
-    await loadStackFiles(context, flags, stack).catch((invalid: unknown) => {
-      context.tell(`Warning: the stored variables are unknown: ${toPrintable(error.message)}\n`);
+    await loadStackFiles(recorded.context, flags, stack).catch((invalid: unknown) => {
+      given.tell(`Warning: the stored variables are unknown: ${toPrintable(error.message)}\n`);
       throw invalid;
     });
     throw error;
   });
+  const context = guardFiles(recorded.context, lent);
   const options = { stored: { variables, isCheckout: stored === undefined } };
   const own = await loadStackFiles(context, flags, stack, options);
   const files = stored ? { ...own, loaded: withoutBuildSecrets(own.loaded) } : own;

@@ -1,10 +1,10 @@
 // Keeps a task from mounting a path that leads through a directory that deployers can write to. The absence of a link
 // there would prove nothing, because a running container can plant one between this check and the engine's mount.
-import { dirname, isAbsolute, join, normalize } from "node:path";
+import { normalize } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { isWithin } from "@swarmkit/spec/directories";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { listHostPaths } from "@swarmkit/spec/loans";
+import { followPath, listHostPaths, type Route } from "@swarmkit/spec/loans";
 import { parseJson } from "@swarmkit/spec/records";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -14,20 +14,11 @@ import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { Disk } from "./disk.ts";
 
 const answerMsMax: Millis = 5000;
-/** Linux's limit for one path, beyond which the mount fails anyway. */
-const linksMax = 40;
 
 interface LoanGuardOptions {
   readonly disk: Disk;
   readonly engine: VolumeEngine;
   readonly clock: Clock;
-}
-
-interface Route {
-  /** The real paths of the directories in which the kernel looks up a name. */
-  readonly directories: readonly string[];
-  /** Need not exist. */
-  readonly real: string;
 }
 
 export class LoanGuard {
@@ -74,7 +65,7 @@ export class LoanGuard {
   async #follow(path: string): Promise<Route | undefined> {
     const lookup =
       this.#lookups.get(path) ??
-      followPath(this.#options.disk, path).finally(() => this.#lookups.delete(path));
+      findRoute(this.#options.disk, path).finally(() => this.#lookups.delete(path));
     this.#lookups.set(path, lookup);
     await waitAtMost(this.#options.clock, answerMsMax, lookup);
     return this.#lookups.get(path) === lookup ? undefined : await lookup;
@@ -86,23 +77,9 @@ function readLentDirectories({ annotations }: Task): readonly string[] {
   return Array.isArray(paths) ? paths.filter((it) => typeof it === "string") : [];
 }
 
-/** Unlike `realpath`, this also reveals a link that leads into a directory and out of it again. */
-async function followPath(disk: Disk, path: string): Promise<Route> {
-  const directories = new Set<string>();
-  const names = path.split("/");
-  let real = "/";
-  let linkCount = 0;
-  for (let name = names.shift(); name !== undefined; name = names.shift()) {
-    if (name === "" || name === ".") continue;
-    directories.add(real);
-    const next = name === ".." ? dirname(real) : join(real, name);
-    const target = await disk.readlink(next).catch(() => undefined);
-    if (target === undefined || ++linkCount > linksMax) {
-      real = next;
-      continue;
-    }
-    names.unshift(...target.split("/"));
-    if (isAbsolute(target)) real = "/";
-  }
-  return { directories: [...directories], real };
+async function findRoute(disk: Disk, path: string): Promise<Route> {
+  const lookup = followPath(path);
+  let step = lookup.next();
+  while (!step.done) step = lookup.next(await disk.readlink(step.value).catch(() => undefined));
+  return step.value;
 }
