@@ -171,6 +171,7 @@ test.each<[string, Use, RegExp]>([
   for (const response of await send(use)) {
     expect(response).toContain("permission denied for ci");
     expect(response).toMatch(reason);
+    expect(response).not.toMatch(/annotations\.labels.*container\.labels/s);
   }
 });
 
@@ -333,6 +334,11 @@ test("a refusal comes before the build, and spares the services that do not chan
   expect(await attempt({ web, api })).toContain("built: enough");
 });
 
+test("a deployer gets no advice on moving the home", async () => {
+  const { exitCode, stderr } = await lender.attempt(`${deploy} --home node-3`, asCi({ web }));
+  expect([exitCode, stderr]).toEqual([4, expect.not.stringContaining("stack rm")]);
+});
+
 test("a deployer cannot choose a stack's first home", async () => {
   const hosts = new TeamHosts();
   await hosts.must("user add ci --role deployer --stack shop");
@@ -386,6 +392,8 @@ test("a variable that a deployer has stored gets no loan from an administrator's
   const before = listLoans(hosts.view);
   const files = project({ web, agent: { image: "agent", volumes: ["$PLACE:/x:ro"] } });
   expect((await hosts.attempt(deploy, { ...files, answer: true })).stderr).toContain("a deployer");
+  const withDefault = project({ web: { ...web, volumes: [`\${PLACE:-/srv/a}:/x:ro`] } });
+  expect((await hosts.attempt(deploy, withDefault)).stderr.match(/Error:/g)).toHaveLength(1);
   expect([listLoans(hosts.view), hosts.service("shop_agent")]).toEqual([before, undefined]);
 });
 

@@ -116,6 +116,7 @@ export class FileLoader {
     this.#scopes.set(this.#nameOf(path), variables);
     const lookup = keepsVariables ? undefined : variables.substitute;
     const tree = interpolateTree(document, { lookup, problems, budget, vet: stored.vet });
+    if (tree === undefined) return undefined;
     const reading = { problems, budget, home, folder, path: "", keepsVariables };
     return fileShape.read(tree, {
       ...reading,

@@ -15,13 +15,17 @@ interface Variables {
 
 /**
  * Interpolates variables in all values of the tree, but never in keys. Without `lookup`, nothing is replaced. The
- * result is charged to the budget, counting every use of an alias.
+ * result is charged to the budget, counting every use of an alias. Returns undefined if `vet` refuses a variable, because
+ * the text that is left in its place would cause further errors.
  */
-export function interpolateTree(tree: Tree, variables: Variables): Tree {
-  return new Interpolator(variables).replace(tree);
+export function interpolateTree(tree: Tree, variables: Variables): Tree | undefined {
+  const interpolator = new Interpolator(variables);
+  const replaced = interpolator.replace(tree);
+  return interpolator.hasRefused ? undefined : replaced;
 }
 
 class Interpolator {
+  hasRefused = false;
   readonly #variables: Variables;
   /** The way to the current node. */
   readonly #keys: string[] = [];
@@ -71,6 +75,7 @@ class Interpolator {
       isRefused ||= vet?.(name, node, this.#keys) === false;
       return lookup(name);
     });
+    this.hasRefused ||= isRefused;
     if (isRefused) return node;
     if (!result.ok) {
       const { why, remedy } = result;

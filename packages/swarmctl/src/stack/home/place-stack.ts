@@ -12,7 +12,9 @@ import {
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { stackOf } from "@swarmkit/spec/stack";
+import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
+import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import type { Risk } from "../../operations/risks.ts";
@@ -91,6 +93,7 @@ export async function placeStack(
   const old = stored && isSettled(stored, data) ? stored : undefined;
   const forced = options.adopted ?? (await findRequested(context, options.requested));
   const before = old ?? proposeHome(facts);
+  if (old && forced) await checkMayMove(context, old, forced);
   const node = findHost(present.nodes, { ...before, ...forced });
   const place = {
     ...before,
@@ -134,6 +137,17 @@ export async function placeStack(
         await confirmCopies(context, stack.name, doubtful).catch(ignoring("PERMISSION_DENIED"));
     },
   };
+}
+
+/** The advice on moving the files begins with removing the stack, which a deployer could do but not undo. */
+async function checkMayMove(context: CommandContext, home: StackHome, to: Place): Promise<void> {
+  const stays = to.nodeId === home.nodeId && (to.directory ?? home.directory) === home.directory;
+  if (stays || !(await hasUserRole(context, "deployer"))) return;
+  throw new CliError("auth", {
+    what: "cannot change the stack's home",
+    why: "only an administrator can choose its node and directory",
+    remedy: "omit --home, or ask an administrator to move the stack",
+  });
 }
 
 function describeHome(

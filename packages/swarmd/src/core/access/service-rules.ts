@@ -237,7 +237,7 @@ export function checkServiceAccess(
   scope: Scope,
   title = "service",
 ): Problems {
-  return checkInStack(title, spec, scope, (checked, place) => [
+  const problems = checkInStack(title, spec, scope, (checked, place) => [
     ...service(checked, {
       ...place,
       serviceName: checked.annotations.name,
@@ -248,6 +248,11 @@ export function checkServiceAccess(
     ...checkRouteClaims(checked, place),
     ...checkSharedNames(checked, place),
   ]);
+  // Managers copy some of a service's labels to its container, which would repeat their refusals.
+  return problems.filter((text) => {
+    const original = text.replace("task.container.labels[", "annotations.labels[");
+    return original === text || !problems.includes(original);
+  });
 }
 
 /**
