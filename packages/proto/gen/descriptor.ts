@@ -955,7 +955,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 nanos int32`,
   EnableBackupsRequest: `swarmkit.extension.v1.EnableBackupsRequest
 1 variables string map
-2 shares_repository bool`,
+2 shares_repository bool
+3 exposes_keys bool`,
   EncryptionConfig: `docker.swarmkit.v1.EncryptionConfig
 1 auto_lock_managers bool`,
   EncryptionKey: `docker.swarmkit.v1.EncryptionKey

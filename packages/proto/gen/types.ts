@@ -1751,6 +1751,8 @@ export interface EnableBackupsRequest extends Message {
   readonly variables: Readonly<Record<string, string>>;
   /** Accepts a repository that has the backups of other swarms. */
   readonly sharesRepository: boolean;
+  /** Accepts a repository or a password that a removed administrator could know. */
+  readonly exposesKeys: boolean;
 }
 
 /** The settings for encrypting manager data at rest. */

@@ -1,195 +1,30 @@
 // `user offboard` against the leader's handlers. Only the CA's signatures, restic and the web UI's tasks are simulated.
-import { createHash, randomBytes } from "node:crypto";
+
+import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { formatKit, statusRecords } from "../../../packages/spec/src/backups/index.ts";
+import { parseLoan, toLoanClaim } from "../../../packages/spec/src/loans/index.ts";
 import { detectOffboardings } from "../../../packages/spec/src/problems/detect-offboardings.ts";
-import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import { claimKey, claimRecords } from "../../../packages/spec/src/records/index.ts";
 import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
-import { authenticate } from "../../../packages/swarmd/src/core/access/authenticate.ts";
 import * as status from "../../../packages/swarmd/src/core/backups/backup-status.ts";
+import { explainLocked } from "../../../packages/swarmd/src/core/backups/other-swarms.ts";
 import * as repository from "../../../packages/swarmd/src/core/backups/repository.ts";
-import { getCluster, listClusters } from "../../../packages/swarmd/src/core/control/clusters.ts";
-import {
-  listResources,
-  removeResource,
-} from "../../../packages/swarmd/src/core/control/resources.ts";
-import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { toManagerKey } from "../../../packages/swarmd/src/core/model/unlock-key.ts";
-import { addReceiver, listReceivers } from "../../../packages/swarmd/src/core/notify/receivers.ts";
-import {
-  offboardUser,
-  planOffboarding,
-} from "../../../packages/swarmd/src/core/offboarding/offboard.ts";
-import { changeRecord, putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
-import { provenanceOf } from "../../../packages/swarmd/src/core/users/issued.ts";
+import { listReceivers } from "../../../packages/swarmd/src/core/notify/receivers.ts";
+import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { createLink, useLink } from "../../../packages/swarmd/src/core/users/links.ts";
-import { logInWithToken } from "../../../packages/swarmd/src/core/users/login.ts";
-import { addLoginRule } from "../../../packages/swarmd/src/core/users/login-rules.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
 import {
-  aCluster,
   aNode,
   aService,
   aTask,
   testEpoch,
 } from "../../../packages/swarmd/src/testing/builders.ts";
-import { ControlCaller } from "../../../packages/swarmd/src/testing/control-caller.ts";
+import { newKey, newRotation, Swarm } from "./offboarding-swarm.ts";
 
-const hash = (text: string) => createHash("sha256").update(text).digest("hex");
-const newKey = () => randomBytes(32).toString("hex");
-const newPem = () => Buffer.from(newKey());
-const newRotation = () => ({ caCert: newPem(), caKey: newPem(), crossSignedCaCert: newPem() });
-const issuer = "https://id.example.test";
 const oldKitFile = "old-recovery-kit-a.txt";
-
-class Swarm extends ControlCaller {
-  readonly files = new Map<string, Uint8Array>();
-  /** The state that each backup has saved, with the kit that opens it. */
-  readonly saved: { location: string; password: string; secrets: string[] }[] = [];
-  rotations = 0;
-
-  constructor() {
-    super();
-    const joinTokens = { worker: "SWMTKN-1-x-worker", manager: "SWMTKN-1-x-manager" };
-    this.add("cluster", aCluster({ rootCa: { caCert: newPem(), caKey: newPem(), joinTokens } }));
-  }
-
-  get view() {
-    return this.store.view();
-  }
-
-  get cluster() {
-    return this.view.find("cluster", { by: "all" })[0];
-  }
-
-  /** What must be replaced. */
-  get secrets(): string[] {
-    const { caKey, joinTokens, rootRotation } = this.cluster.rootCa;
-    const keys = [caKey, rootRotation?.caKey ?? caKey].map((it) => Buffer.from(it).toString());
-    return [...keys, joinTokens.worker, joinTokens.manager];
-  }
-
-  get problems(): number {
-    return detectOffboardings({ state: this.view }).length;
-  }
-
-  who(keyId?: string) {
-    return keyId ? authenticate(this.view, keyId, testEpoch) : localPrincipal;
-  }
-
-  serve(handler, request, keyId?: string) {
-    const principal = this.who(keyId);
-    if (principal.kind === "guest") throw new RpcError("PERMISSION_DENIED", principal.reason);
-    const context = { ...this.context, hash, principal, randomBytes, wallNow: testEpoch };
-    const result = this.write((tx) => handler(request, tx, context, provenanceOf(tx, principal)));
-    if (result.ok) return result.value;
-    throw new RpcError(result.code.toUpperCase().replace("-", "_"), result.message);
-  }
-
-  change(run): void {
-    this.write((tx) => succeed(run(tx)));
-  }
-
-  changeCluster(parts: object, rootCa: object = {}): void {
-    const { cluster } = this;
-    const changed = { ...cluster, ...parts, rootCa: { ...cluster.rootCa, ...rootCa } };
-    this.change((tx) => tx.update("cluster", changed));
-  }
-
-  addUser(name: string, by?: string, grant: object = { role: "admin" }, add = users.addUser) {
-    const keyId = newKey();
-    this.serve(add, getCodec("AddUserRequest").create({ name, keyId, grant }), by);
-    return keyId;
-  }
-
-  addKey(name: string, by?: string): string {
-    return this.addUser(name, by, undefined, users.addUserKey);
-  }
-
-  addRule(name: string, by?: string): void {
-    const grant = { role: "admin" };
-    const rule = { name, kind: "people", issuer, clientId: "c", claims: { groups: name }, grant };
-    this.serve(addLoginRule, { rule: getCodec("LoginRule").create(rule) }, by);
-  }
-
-  addReceiver(name: string, by?: string): void {
-    const request = { name, format: "json", url: "https://hook.example.test" };
-    this.serve(addReceiver, getCodec("AddReceiverRequest").create(request), by);
-  }
-
-  logIn(sub: string, group: string, more: object = {}): string {
-    const keyId = newKey();
-    const nonce = `swarmkit:${this.cluster.id}:${keyId}`;
-    const person = { sub, email: `${sub}@example.test`, email_verified: true, groups: [group] };
-    const claims = { iss: issuer, aud: "c", iat: testEpoch / 1000, nonce, ...person, ...more };
-    this.serve(logInWithToken, { claims, keyId, rule: "", digest: hash });
-    return keyId;
-  }
-
-  /** A repository's ID is its location's name. */
-  enableBackups(name: string, given: object = {}) {
-    const location = `/${name}`;
-    this.change((tx) => {
-      const kit = { ...repository.ensureDefaults(tx, location, newKey()), SWARM_ID: "s", ...given };
-      status.enableBackups(tx, { ...kit, RESTIC_REPOSITORY: location }, testEpoch, name);
-    });
-    this.backUp();
-    return repository.findKit(this.view).value;
-  }
-
-  backUp(): void {
-    const kit = repository.findKit(this.view);
-    if (!kit.ok) return;
-    const { RESTIC_PASSWORD: password, RESTIC_REPOSITORY: location } = kit.value;
-    const secrets = [...this.secrets, ...repository.listPasswords(this.view)];
-    this.saved.push({ location, password, secrets });
-    const { requested: served } = status.findStatus(this.view, "@swarm");
-    const outcome = { served, savedAt: testEpoch, repositoryId: location.slice(1) };
-    this.change((tx) => changeRecord(tx, statusRecords, "@swarm", outcome));
-  }
-
-  /** What the swarm does between two requests. A backup at every chance shows any secret that it could leak. */
-  settle(): void {
-    const { rootRotation } = this.cluster.rootCa;
-    if (rootRotation && this.view.find("node", { by: "all" }).length === 0)
-      this.changeCluster({}, { ...rootRotation, rootRotation: undefined });
-    this.backUp();
-  }
-
-  /** The request with the number `cut` is served, and its response is lost. */
-  ctl(line: string, { by = "", cut = -1, answer = undefined, more = {} } = {}) {
-    const served = {
-      PlanOffboarding: planOffboarding,
-      OffboardUser: offboardUser,
-      ListResources: listResources,
-      RemoveResource: removeResource,
-      ListClusters: listClusters,
-      GetCluster: getCluster,
-      GetRecoveryKit: repository.getRecoveryKit,
-      DisableBackups: repository.disableBackups,
-      RunBackup: status.runBackup,
-      UpdateCluster: ({ spec }, tx) => {
-        this.rotations += 1;
-        const rootCa = { ...this.cluster.rootCa, rootRotation: newRotation() };
-        return succeed(tx.update("cluster", { ...this.cluster, spec, rootCa }) && {});
-      },
-    };
-    let count = 0;
-    const handlers = Object.entries(served).map(([name, handler]) => [
-      name,
-      (request) => {
-        const response = this.serve(handler, request, by);
-        if (name !== "UpdateCluster" && name !== "OffboardUser") this.settle();
-        if (count++ === cut) throw new RpcError("INTERNAL", "the connection was cut");
-        return response;
-      },
-    ]);
-    const options = { handlers: { ...Object.fromEntries(handlers), ...more }, files: this.files };
-    return runSwarmctl(`user offboard ${line}`, { ...options, answer });
-  }
-}
 
 /** Eve has issued a chain of access, and Ann has nothing to do with her. */
 function aTeam() {
@@ -273,6 +108,90 @@ test.each(["location", "password"])(
     expect([...swarm.secrets, password].filter((it) => leaked.includes(it))).toEqual([]);
   },
 );
+
+test.each(["a", "c"])("a finished removal reopens when %s gets the old password", async (name) => {
+  const { kit, swarm } = aTeam();
+  await swarm.ctl("eve -y");
+  const { RESTIC_PASSWORD } = swarm.enableBackups("b");
+  await swarm.ctl("eve -y");
+  swarm.enableBackups("b");
+  expect(swarm.problems).toBe(0);
+  const more = {
+    EnableBackups: ({ exposesKeys }) => ({
+      variables: swarm.enableBackups(name, kit, exposesKeys),
+    }),
+  };
+  const enable = (flags = "") => swarm.ctl(`/${name} ${flags}`, { command: "backup enable", more });
+  expect((await enable()).stderr).toContain("eve could know this repository's key");
+  expect([swarm.problems, repository.findRepository(swarm.view).id]).toEqual([0, "b"]);
+  const { stderr } = await enable("--expose-keys");
+  expect(stderr).toMatch(/Warning: eve, who has been removed.*run 'swarmctl user offboard eve'/s);
+  expect(stderr).not.toMatch(/earlier kits|set the labels/);
+  expect(JSON.stringify(detectOffboardings({ state: swarm.view }))).toContain("read the backups");
+  // Going back does not take the keys out of that backup.
+  swarm.enableBackups("b", { RESTIC_PASSWORD });
+  expect((await swarm.ctl("eve -y")).stdout).toContain("--output new-recovery-kit-b.txt");
+  expect(swarm.rotations).toBe(2);
+  expect(explainLocked(swarm.view, "wrong password")).toMatch(/retired.*choose a new location/);
+});
+
+test("the backups go on until a receiver can report that they have stopped", async () => {
+  const swarm = new Swarm();
+  const eve = swarm.addUser("eve");
+  swarm.addReceiver("phone", eve);
+  swarm.enableBackups("a");
+  expect((await swarm.ctl("eve --dry-run")).stdout).toMatch(/you +Add a receiver/);
+  expect((await swarm.ctl("eve -y")).stdout).toContain("swarmctl notify add");
+  expect([swarm.who(eve).kind, repository.findKit(swarm.view).ok]).toEqual(["guest", true]);
+  swarm.addReceiver("team");
+  await swarm.ctl("eve -y");
+  expect([swarm.rotations, repository.findKit(swarm.view).ok]).toEqual([1, false]);
+});
+
+test("secrets from the time when the old CA was valid do not count", async () => {
+  const { swarm } = aTeam();
+  const spec = { ...swarm.cluster.spec, encryptionConfig: { autoLockManagers: true } };
+  const rotateKey = () => swarm.changeCluster({ unlockKeys: [toManagerKey(randomBytes(32))] });
+  const down = { role: "MANAGER", description: { hostname: "host-2" }, status: { state: "DOWN" } };
+  swarm.changeCluster({ spec });
+  rotateKey();
+  swarm.add("node", aNode({ id: "n1", ...down }));
+  const { stdout } = await swarm.ctl("eve -y");
+  expect(stdout).toContain("Nothing is backed up meanwhile");
+  expect(stdout).not.toMatch(/--rotate|backup enable/);
+  rotateKey();
+  const early = swarm.enableBackups("b");
+  await swarm.ctl("eve -y");
+  expect(repository.findKit(swarm.view).ok).toBe(true);
+
+  swarm.change((tx) => tx.remove("node", "n1"));
+  expect((await swarm.ctl("eve -y")).stdout).toMatch(/--rotate.*backup enable/s);
+  expect(swarm.enableBackups("c").RESTIC_PASSWORD).not.toBe(early.RESTIC_PASSWORD);
+  swarm.add("node", aNode({ id: "n2", ...down }));
+  expect((await swarm.ctl("eve -y")).stdout).toContain("First start host-2");
+  rotateKey();
+  expect((await swarm.ctl("eve -y")).stdout).toMatch(/unlock-key-file.*Removed eve/s);
+});
+
+test("the plan names the administrators and the loans that stay", async () => {
+  const { eve, swarm } = aTeam();
+  swarm.addUser("carl", undefined, { role: "viewer" });
+  const promotion = { name: "carl", grant: { role: "admin" } };
+  swarm.serve(users.updateUser, getCodec("UpdateUserRequest").create(promotion), eve);
+  const claim = toLoanClaim({ ...parseLoan("mount/@all:/srv/x").value, stack: "blog", nodeId: "" });
+  swarm.change((tx) => putRecord(tx, claimRecords, claimKey(claim), claim));
+  expect((await swarm.ctl("eve --dry-run")).stdout).toMatch(
+    /keep the admin role.*: ann, carl\. .*Steps:.*blog mount\/@all:\/srv\/x/s,
+  );
+});
+
+test("the replacement of a kept key has its lifetime", async () => {
+  const swarm = new Swarm();
+  const expiresAt = { seconds: testEpoch / 1000 + 365 * 86_400 + 1 };
+  const ci = { name: "ci", keyId: newKey(), grant: { role: "viewer" }, expiresAt };
+  swarm.serve(users.addUser, getCodec("AddUserRequest").create(ci), swarm.addUser("eve"));
+  expect((await swarm.ctl("eve -y --keep ci")).stdout).toContain("add-key ci --expires 365d >");
+});
 
 test("a service without a backup in the new repository is not a success", async () => {
   const { swarm } = aTeam();

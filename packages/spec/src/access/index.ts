@@ -32,6 +32,7 @@ export {
   swarmAudience,
 } from "./login-rule.ts";
 export {
+  exposesBackups,
   formatOffboardCommand,
   newOffboarding,
   type OffboardingRecord,

@@ -17,13 +17,15 @@ export interface OffboardingRecord {
   /**
    * - `revoking`: the person may still have access.
    * - `revoked`: the person can read at most the backups. `repositoryId` and `passwordCount` are set.
-   * - `rotating`: the person can read nothing new. `roots` and `unlockKey` are set.
-   * - `rotated`: the swarm has a new root CA. `backupTicket` is set.
+   * - `rotating`: the person can read something new only with the old CA's key. `roots` is set.
+   * - `rotated`: the swarm has a new root CA. `unlockKey` and `backupTicket` are set.
    */
   readonly phase: "revoking" | "revoked" | "rotating" | "rotated" | "unknown";
   readonly isFinished: boolean;
   readonly startedAt: number;
   readonly hadBackups: boolean;
+  /** Whether the swarm has had a receiver for problems. */
+  readonly hadReceivers: boolean;
   readonly repositoryId: string;
   /** How many of the swarm's backup passwords, oldest first, the person could know. */
   readonly passwordCount: number;
@@ -45,6 +47,7 @@ export const newOffboarding: OffboardingRecord = {
   isFinished: false,
   startedAt: 0,
   hadBackups: false,
+  hadReceivers: false,
   repositoryId: "",
   passwordCount: 0,
   roots: [],
@@ -57,6 +60,11 @@ export const offboardingRecords: RecordKind<OffboardingRecord> =
     ...newOffboarding,
     phase: phaseOf(["revoking", "revoked", "rotating", "rotated"]),
   });
+
+/** Applies while backups are enabled. Each phase before `rotating` ends only once they have been stopped. */
+export function exposesBackups({ hadBackups, phase }: OffboardingRecord): boolean {
+  return hadBackups && (phase === "revoking" || phase === "revoked");
+}
 
 /** Returns the command that starts or continues a removal. */
 export function formatOffboardCommand(name: string, ...flags: readonly string[]): string {

@@ -1,6 +1,10 @@
 // Removals that were interrupted, or that wait for an administrator.
 
-import { formatOffboardCommand, offboardingRecords } from "../access/offboarding.ts";
+import {
+  exposesBackups,
+  formatOffboardCommand,
+  offboardingRecords,
+} from "../access/offboarding.ts";
 import { currentKey, repositoryRecords } from "../backups/records.ts";
 import { findRecord, listRecords } from "../swarm-state.ts";
 import { type Verdicts, warning } from "./problem.ts";
@@ -11,10 +15,15 @@ export function detectOffboardings({ state }: SwarmFacts): Verdicts<"offboarding
     ({ isFinished }) => !isFinished,
   );
   const isDisabled = findRecord(state, repositoryRecords, currentKey) === undefined;
-  return unfinished.map(({ hadBackups, name }) =>
-    warning("offboarding-unfinished", "user", name, `The removal of ${name} is unfinished`, {
-      why: `${hadBackups && isDisabled ? "backups are disabled, and " : ""}the swarm may still use keys that this person could have copied`,
+  return unfinished.map((record) => {
+    const { hadBackups, name } = record;
+    const readable = exposesBackups(record)
+      ? "this person may be able to read the backups, and "
+      : "";
+    const disabled = hadBackups ? "backups are disabled, and " : "";
+    return warning("offboarding-unfinished", "user", name, `The removal of ${name} is unfinished`, {
+      why: `${isDisabled ? disabled : readable}the swarm may still use keys that this person could have copied`,
       remedy: `run '${formatOffboardCommand(name)}', which shows the remaining steps`,
-    }),
-  );
+    });
+  });
 }

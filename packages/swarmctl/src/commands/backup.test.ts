@@ -191,6 +191,7 @@ test("enable sends only the backend's variables, and writes the kit to a file", 
   expect(run.calls[0]?.request).toEqual({
     variables: { ...keys, RESTIC_REPOSITORY: "s3:https://s3.example.com/shop" },
     sharesRepository: false,
+    exposesKeys: false,
   });
   expect(String(files.get("recovery-kit.txt"))).toContain("RESTIC_PASSWORD='test password'");
   expect(run.stdout + run.stderr).not.toContain("test password");

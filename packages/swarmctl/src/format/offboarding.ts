@@ -29,6 +29,7 @@ export function formatOffboardingPlan(plan: Offboarding): string {
     ...(wasAdmin && !hasBegun && itemCount === 0
       ? [`${name} has issued nothing that is valid.`]
       : []),
+    ...steps.flatMap(({ detail, kind }) => (kind === "access" && detail) || []),
     "Steps:",
     ...steps.map((step) => `  ${label(step)}  ${step.summary}`),
   ]);

@@ -1,3 +1,5 @@
+import { listRecords } from "@swarmkit/proto/records";
+import { exposesBackups, formatOffboardCommand, offboardingRecords } from "@swarmkit/spec/access";
 import {
   backupMethodPolicy,
   backupPolicy,
@@ -7,7 +9,8 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { usageError } from "../../base/errors.ts";
-import { textFlag } from "../../cli/flags/flag-records.ts";
+import { textFlag, toggle } from "../../cli/flags/flag-records.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { awaitBackup, readBackupStatus } from "../../operations/backups/await-jobs.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
@@ -19,6 +22,7 @@ interface Flags extends KitFlags {
   readonly caCert: string;
   readonly appendOnly: boolean;
   readonly shareRepository: boolean;
+  readonly exposeKeys: boolean;
 }
 
 export const backupEnable: AnyCommand = defineCommand<Flags>({
@@ -40,6 +44,7 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
       kind: "switch",
       summary: "use a repository that has the backups of another swarm",
     },
+    exposeKeys: toggle("use a repository that a removed administrator can read"),
     sshKey: textFlag("file", "private key for an sftp: location, without a passphrase"),
     caCert: textFlag("file", "CA certificate of a server that the managers do not trust"),
   },
@@ -56,10 +61,22 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     if (!checked.ok) throw usageError(what, checked.why, checked.remedy);
     if (flags.sshKey && !location.startsWith("sftp:"))
       throw usageError(what, "--ssh-key applies only to sftp: locations", "remove the flag");
-    const request = { variables, sharesRepository: flags.shareRepository === true };
+    const request = {
+      variables,
+      sharesRepository: flags.shareRepository === true,
+      exposesKeys: flags.exposeKeys === true,
+    };
     await saveKit(context, flags, () => client.call("EnableBackups", request));
     const swarm = await readBackupStatus(context, swarmKey);
-    if (swarm.savedAt > 0)
+    const removals = (await listRecords(client, offboardingRecords))
+      .map(({ record }) => record)
+      .filter(({ isFinished }) => !isFinished);
+    for (const { name } of removals.filter(exposesBackups))
+      context.tell(
+        `Warning: ${toPrintable(name)}, who has been removed, may know this repository's key or password, and can then read the swarm's current keys\n`,
+      );
+    // A removal checks the location and the password itself.
+    if (swarm.savedAt > 0 && removals.length === 0)
       context.tell(
         "Note: earlier kits can decrypt new backups too, unless both the location and the password are new\n",
       );
@@ -70,6 +87,8 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     if ("AWS_SESSION_TOKEN" in variables)
       context.tell("Warning: backups and the kit stop working when AWS_SESSION_TOKEN expires\n");
     await awaitBackup(context, swarmKey, swarm.requested);
+    const commands = removals.map(({ name }) => `'${formatOffboardCommand(name)}'`).join(" and ");
+    if (commands !== "") return context.tell(`Next step: run ${toPrintable(commands)}\n`);
     context.tell(
       `Next step: set the labels ${backupPolicy.label} and ${backupMethodPolicy.label} in your Compose file, and deploy it.\n` +
         "For a service outside a stack: swarmctl service update SERVICE --backup @daily --backup-method pause\n",

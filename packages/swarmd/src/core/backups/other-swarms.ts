@@ -1,10 +1,12 @@
 // A repository can have the backups of other swarms. One of those may be a lost swarm whose data the user wants back.
 
 import type { BackupEntry } from "@swarmkit/proto/types";
+import { offboardingRecords } from "@swarmkit/spec/access";
 import { formatBackupTime, swarmKey } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { adviseRecovery } from "@swarmkit/spec/text";
 import type { Refusal } from "../lib/outcome.ts";
+import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { type Catalog, type ResticSnapshot, readCatalog } from "./catalog.ts";
@@ -47,6 +49,9 @@ export function checkUnshared(view: ReadView, catalog: Catalog): Refusal | undef
 
 /** For a repository that exists, and that no password opens. */
 export function explainLocked(view: ReadView, error: string): string {
+  // A removal retires the passwords of the swarm's own repositories.
+  if ([...listRecords(view, offboardingRecords).values()].some((it) => it.hadBackups))
+    return `the repository exists, and is another swarm's or was retired by 'swarmctl user offboard' (${error}); choose a new location, or set RESTIC_PASSWORD from that repository's kit`;
   return `the repository exists, and may have the backups of another swarm (${error}); ${advise(view)}; ${sharing}, set RESTIC_PASSWORD and add --share-repository`;
 }
 

@@ -1,7 +1,9 @@
 // What only an administrator can replace or review after a removal. The swarm cannot tell whether it has been done.
+
 import type { Cluster, OffboardingAdvice } from "@swarmkit/proto/types";
 import { loginRuleRecords, userRecords, webName } from "@swarmkit/spec/access";
 import { certificateRecords } from "@swarmkit/spec/gateway";
+import { formatLoan, listLoans } from "@swarmkit/spec/loans";
 import { listMembers } from "@swarmkit/spec/pods";
 import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
 import { receiverRecords } from "../notify/records.ts";
@@ -37,6 +39,10 @@ export function listAdvice(
       hasExternalCa(cluster),
       "Rotate the root at your external CA, because the nodes' keys could have been copied.",
     ),
+    ...when(
+      cluster.spec.encryptionConfig.autoLockManagers,
+      "Check that each manager's unlock-key-file has the new key. A manager that was down during the rotation must first start once with the old key.",
+    ),
     ...listApplications(view, () => true),
     ...listRegistriesAndCertificates(view),
     ...forNames(
@@ -55,7 +61,14 @@ export function listAdvice(
     ...forNames(
       "Replace the credential files and CI variables of these users, which work but still trust the old CA",
       staying(listRecords(view, userRecords)).flatMap(([key]) => (key === name ? [] : key)),
-      "swarmctl user add-key NAME",
+      "swarmctl user ls --keys",
+      "(umask 077; swarmctl user add-key NAME --expires LIFETIME > NAME.credential)",
+      "swarmctl user revoke NAME --key OLD_ID",
+    ),
+    ...forNames(
+      `Take back any of these loans that ${name} should not have made`,
+      listLoans(view).flatMap((it) => (it.isEnded ? [] : `${it.stack} ${formatLoan(it)}`)),
+      "swarmctl stack release STACK LOAN",
     ),
     ...when(
       hadBackups || savesBackups(view) || record.repositoryId !== "",
@@ -157,8 +170,11 @@ function forNames(
   names: readonly string[],
   ...commands: readonly string[]
 ): readonly OffboardingAdvice[] {
+  return when(names.length > 0, `${what}: ${listNames(names)}.`, ...commands);
+}
+
+export function listNames(names: readonly string[]): string {
   const unique = [...new Set(names)].sort();
   const more = unique.length > namesMax ? `, and ${unique.length - namesMax} more` : "";
-  const list = unique.slice(0, namesMax).join(", ") + more;
-  return when(unique.length > 0, `${what}: ${list}.`, ...commands);
+  return unique.slice(0, namesMax).join(", ") + more;
 }

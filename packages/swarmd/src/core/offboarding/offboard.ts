@@ -1,5 +1,6 @@
 // The handlers that remove a person. Each call of `offboardUser` does what one transaction can do, and is idempotent.
 // Nothing is rotated for good while the person could read its replacement, through issued access or the backups.
+
 import type { Cluster, Offboarding, OffboardingRequest } from "@swarmkit/proto/types";
 import {
   loginRuleRecords,
@@ -8,6 +9,7 @@ import {
   userRecords,
 } from "@swarmkit/spec/access";
 import { swarmKey } from "@swarmkit/spec/backups";
+import { nameSome } from "@swarmkit/spec/parse";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { findStatus } from "../backups/backup-status.ts";
 import { findRepository, listPasswords, retirePasswords } from "../backups/repository.ts";
@@ -19,7 +21,13 @@ import { toBase36 } from "../lib/base36.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { removeReceiver } from "../notify/receivers.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { settleClientSecret } from "../users/client-secrets.ts";
 import type { Issued } from "../users/issued.ts";
@@ -121,8 +129,9 @@ function advance(
   let record = rewind(tx, person);
   if (!record.wasAdmin || hasAccessToRevoke(person) || hasKeptAdminKey(tx, person)) return record;
   const { hash, randomBytes } = context;
+  const newPassword = (): string => toBase36(randomBytes(passwordBytes), passwordDigits);
   const backup = findStatus(tx, swarmKey);
-  if (record.phase === "revoking")
+  if (record.phase === "revoking" || (record.phase === "revoked" && savesBackups(tx)))
     record = {
       ...record,
       phase: "revoked",
@@ -132,16 +141,39 @@ function advance(
     };
   // A backup that is running still has the old kit.
   if (record.phase === "revoked" && !canReadBackups(tx, record) && !backup.isRunning) {
-    const password = toBase36(randomBytes(passwordBytes), passwordDigits);
-    retirePasswords(tx, record.passwordCount, password);
-    const cluster = rotateJoinTokens(tx, context);
-    const [roots, unlockKey] = [digestRoots(cluster, hash), digestUnlockKey(cluster, hash)];
-    record = { ...record, phase: "rotating", roots, unlockKey };
+    retirePasswords(tx, record.passwordCount, newPassword());
+    record = {
+      ...record,
+      phase: "rotating",
+      roots: digestRoots(rotateJoinTokens(tx, context), hash),
+    };
   }
   const cluster = getCluster(tx);
   const hasNewRoot = hasExternalCa(cluster) || findRootState(cluster, record, hash) === "done";
   if (record.phase !== "rotating" || !hasNewRoot) return record;
-  return { ...record, phase: "rotated", backupTicket: backup.requested };
+  // Until now, the old CA's key could certify a manager, which reads the unlock key and every password.
+  const passwordCount = listPasswords(tx).length;
+  retirePasswords(tx, passwordCount, newPassword());
+  const unlockKey = digestUnlockKey(cluster, hash);
+  return { ...record, phase: "rotated", backupTicket: backup.requested, passwordCount, unlockKey };
+}
+
+/** Runs when backups are enabled. The first one saves the current keys, so a later change of location is too late. */
+export function reopenRemovals(tx: WriteTransaction, hasConsent: boolean): Refusal | undefined {
+  const exposed = [...listRecords(tx, offboardingRecords)]
+    .filter(([, it]) => it.phase !== "unknown" && canReadBackups(tx, it))
+    .sort(([, left], [, right]) => right.startedAt - left.startedAt);
+  const [latest] = exposed;
+  if (latest === undefined) return undefined;
+  if (!hasConsent)
+    return refuse(
+      "failed-precondition",
+      `${nameSome(exposed.map(([, it]) => it.name))} could know this repository's key or password, and would read the swarm's current keys in the first backup; use a new location, with RESTIC_PASSWORD unset, and read old backups with restic and their kit; to restore from here anyway, add --expose-keys, and repeat 'swarmctl user offboard' afterwards`,
+    );
+  // The rotations of one removal replace the keys for all of them.
+  const change = { phase: "revoking", isFinished: false, hadBackups: true } as const;
+  changeRecord(tx, offboardingRecords, latest[0], change);
+  return undefined;
 }
 
 /** Revokes the last items first, so that the next call can still trace the others. */

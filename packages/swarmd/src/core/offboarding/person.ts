@@ -70,7 +70,11 @@ export function findPerson(
   // Only an administrator can issue access, so this also finds one who has been demoted.
   const wasAdmin = begun.wasAdmin || request.wasAdmin || issued.length > 0;
   return succeed({
-    record: { ...chosen.value, wasAdmin },
+    record: {
+      ...chosen.value,
+      wasAdmin,
+      hadReceivers: begun.hadReceivers || hasReceiver(view, []),
+    },
     hasBegun: stored !== undefined,
     hasAccess,
     keyIds,
@@ -94,6 +98,13 @@ export function hasKeptAdminKey(view: ReadView, person: Person): boolean {
 
 export function hasAccessToRevoke({ hasAccess, issued }: Person): boolean {
   return hasAccess || issued.some(({ isKept }) => !isKept);
+}
+
+/** Whether problems are still reported once the items that are not kept have been revoked. */
+export function hasReceiver(view: ReadView, issued: Person["issued"]): boolean {
+  return [...listRecords(view, receiverRecords).values()].some(
+    ({ format, id }) => format !== "heartbeat" && !issued.some((it) => it.id === id && !it.isKept),
+  );
 }
 
 function listReceivers(view: ReadView): readonly Issued[] {

@@ -1,9 +1,14 @@
 // The steps of a removal, in order. Each one's state is read from the swarm, so an interrupted client loses nothing.
-import type { Cluster, OffboardingStep, TaskSpec } from "@swarmkit/proto/types";
+
+import type { Cluster, Node, OffboardingStep, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
   findWebOrigin,
+  type GrantHolder,
+  keyRecords,
+  loginRuleRecords,
   type OffboardingRecord,
+  userRecords,
   webName,
   webVariables,
 } from "@swarmkit/spec/access";
@@ -14,17 +19,19 @@ import { nodeName } from "@swarmkit/spec/text";
 import { findStatus } from "../backups/backup-status.ts";
 import { findRepository } from "../backups/repository.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { listRecords } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
+import type { Issued } from "../users/issued.ts";
 import type { UserContext } from "../users/keys.ts";
+import { listNames } from "./advice.ts";
+import { digestUnlockKey, findRootState, hasExternalCa, savesBackups } from "./exposure.ts";
 import {
-  canReadBackups,
-  digestUnlockKey,
-  findRootState,
-  hasExternalCa,
-  savesBackups,
-} from "./exposure.ts";
-import { hasAccessToRevoke, hasKeptAdminKey, listKeptKeys, type Person } from "./person.ts";
+  hasAccessToRevoke,
+  hasKeptAdminKey,
+  hasReceiver,
+  listKeptKeys,
+  type Person,
+} from "./person.ts";
 
 type State = "done" | "due" | "running" | "manual" | "waiting";
 type Progress = Pick<OffboardingStep, "commands" | "detail"> & { readonly state: State };
@@ -51,8 +58,9 @@ export function listSteps(
     person.hasBegun || person.hasAccess ? "" : " (no user or current login has this name)";
   const revoke = `Revoke the access of ${record.name}${remark}${record.wasAdmin ? ", and what it has issued" : ""}`;
   const first = [
-    step("access", revoke, at(isRevoked ? "done" : "due")),
+    step("access", revoke, at(isRevoked ? "done" : "due", describeAdmins(view, person))),
     ...replaceKeys(view, person),
+    ...replaceReceivers(view, person),
   ];
   if (!record.wasAdmin) return first;
   const from = (phase: OffboardingRecord["phase"], find: () => Progress): Progress =>
@@ -64,20 +72,20 @@ export function listSteps(
       step(
         "stop-backups",
         `Save the recovery kit, and stop the backups that ${record.name} could read`,
-        from("revoked", () => checkOldBackups(view, record)),
+        from("revoked", () => checkOldBackups(view, person)),
       ),
     step("join-tokens", "Rotate both join tokens", checkJoinTokens(view, person)),
     !hasExternalCa(cluster) &&
       step(
         "root-ca",
         "Rotate the root CA",
-        from("rotating", () => checkRoot(view, findRootState(cluster, record, hash))),
+        from("rotating", () => checkRoot(view, findRootState(cluster, record, hash), record)),
       ),
     cluster.spec.encryptionConfig.autoLockManagers &&
       step(
         "unlock-key",
         "Rotate the unlock key",
-        from("rotating", () => checkUnlockKey(digestUnlockKey(cluster, hash), record)),
+        from("rotated", () => checkUnlockKey(view, digestUnlockKey(cluster, hash), record)),
       ),
     web !== undefined &&
       findWebOrigin(web.spec) !== undefined &&
@@ -90,7 +98,7 @@ export function listSteps(
       step(
         "new-backups",
         "Back up to a new repository with a new password",
-        from("rotating", () => checkNewBackups(view, record)),
+        from("rotated", () => checkNewBackups(view, record)),
       ),
   ];
   return [...first, ...rows.filter((it) => it !== false)];
@@ -104,12 +112,28 @@ function at(state: State, detail = "", ...commands: readonly string[]): Progress
   return { state, detail, commands };
 }
 
+/** The swarm records who has added a user or a rule, but not who has changed its role. */
+function describeAdmins(view: ReadView, { issued, record }: Person): string {
+  const leaving = new Set(issued.flatMap(({ id, isKept }) => (isKept ? [] : id)));
+  const stays = ({ id, role }: GrantHolder): boolean => role === "admin" && !leaving.has(id);
+  const names = [
+    ...[...listRecords(view, userRecords)].flatMap(([name, it]) =>
+      stays(it) && name !== record.name ? name : [],
+    ),
+    ...[...listRecords(view, loginRuleRecords)].flatMap(([name, it]) =>
+      stays(it) ? `login rule ${name}` : [],
+    ),
+  ];
+  if (!record.wasAdmin || names.length === 0) return "";
+  return `These keep the admin role, and can read the new keys: ${listNames(names)}. First demote any that ${record.name} should not have promoted.`;
+}
+
 function replaceKeys(view: ReadView, person: Person): readonly OffboardingStep[] {
   const keys = listKeptKeys(person);
   if (keys.length === 0) return [];
   const commands = [...Map.groupBy(keys.slice(0, shownKeysMax), ({ name }) => name)].flatMap(
     ([name, own]) => [
-      `(umask 077; swarmctl user add-key ${name} > ${name}.credential)`,
+      `(umask 077; swarmctl user add-key ${name}${formatLifetime(view, own)} > ${name}.credential)`,
       ...own.map(({ id }) => `swarmctl user revoke ${name} --key ${id.slice(0, shownIdLength)}`),
     ],
   );
@@ -122,9 +146,36 @@ function replaceKeys(view: ReadView, person: Person): readonly OffboardingStep[]
   return [step("kept-keys", summary, at("manual", detail.filter(Boolean).join(" "), ...commands))];
 }
 
-function checkOldBackups(view: ReadView, record: OffboardingRecord): Progress {
+/** A replacement lasts as long as the longest-lived key was meant to. */
+function formatLifetime(view: ReadView, keys: readonly Issued[]): string {
+  const lifetimes = keys.map(({ id }) => {
+    const key = findRecord(view, keyRecords, id);
+    return key?.expiresAt ? key.expiresAt - key.createdAt : Infinity;
+  });
+  const hours = Math.max(1, Math.round(Math.max(...lifetimes) / 3_600_000));
+  if (hours === Infinity) return "";
+  return ` --expires ${hours % 24 === 0 ? `${hours / 24}d` : `${hours}h`}`;
+}
+
+function replaceReceivers(view: ReadView, person: Person): readonly OffboardingStep[] {
+  if (!awaitsReceiver(view, person)) return [];
+  const summary = "Add a receiver, because no other would report that the backups have stopped";
+  const detail =
+    "The rotations wait for it. To do without one, save the recovery kit and disable the backups yourself.";
+  const command = "swarmctl notify add NAME --url-file FILE";
+  return [step("receiver", summary, at("manual", detail, command))];
+}
+
+function awaitsReceiver(view: ReadView, { issued, record }: Person): boolean {
+  const willStop =
+    (record.phase === "revoking" || record.phase === "revoked") && savesBackups(view);
+  return record.wasAdmin && record.hadReceivers && willStop && !hasReceiver(view, issued);
+}
+
+function checkOldBackups(view: ReadView, person: Person): Progress {
+  const { record } = person;
   if (record.phase !== "revoked") return at("done");
-  if (canReadBackups(view, record)) return at("due");
+  if (savesBackups(view)) return at(awaitsReceiver(view, person) ? "waiting" : "due");
   return findStatus(view, swarmKey).isRunning
     ? at("running", "Waiting for the last backup of the swarm to end")
     : at("done");
@@ -135,33 +186,59 @@ function checkJoinTokens(view: ReadView, person: Person): Progress {
   const { hasBegun, record } = person;
   if (record.phase === "rotating" || record.phase === "rotated") return at("done");
   if (!hasBegun || hasAccessToRevoke(person) || hasKeptAdminKey(view, person)) return at("waiting");
-  const backups = checkOldBackups(view, record);
+  const backups = checkOldBackups(view, person);
   // The last backup can outlast `backup disable`, after which no other step waits for it.
-  return backups.state === "running" ? backups : at(backups.state === "due" ? "waiting" : "due");
+  return backups.state === "running" ? backups : at(backups.state === "done" ? "due" : "waiting");
 }
 
-function checkRoot(view: ReadView, state: "due" | "running" | "done"): Progress {
-  if (state !== "running") return at(state);
-  const down = view
+function listDown(view: ReadView): readonly Node[] {
+  return view
     .find("node", { by: "all" })
     .filter((node) => !isPendingNode(node) && node.status.state === "DOWN");
+}
+
+function checkRoot(
+  view: ReadView,
+  state: "due" | "running" | "done",
+  record: OffboardingRecord,
+): Progress {
+  if (state !== "running") return at(state);
+  const down = listDown(view);
+  const backups =
+    record.hadBackups && !savesBackups(view)
+      ? " Nothing is backed up meanwhile. If that takes long, enable backups in a temporary location, after which the rotations start over."
+      : "";
   if (down.length === 0) return at("running", "Waiting for all nodes to renew their certificates");
   return at(
     "manual",
-    `The old CA stays valid until every node has a new certificate. Start or remove the nodes that are down: ${nameSome(down.map(nodeName))}.`,
+    `The old CA stays valid until every node has a new certificate. Start or remove the nodes that are down: ${nameSome(down.map(nodeName))}.${backups}`,
     "swarmctl node ls",
   );
 }
 
 /** If the swarm did this, a manager could not restart, and old snapshot files would lose their only key. */
-function checkUnlockKey(digest: string, { unlockKey }: OffboardingRecord): Progress {
+function checkUnlockKey(
+  view: ReadView,
+  digest: string,
+  { unlockKey }: OffboardingRecord,
+): Progress {
   if (digest !== unlockKey) return at("done");
+  const down = listDown(view).filter(({ role }) => role === "MANAGER");
+  const first =
+    down.length > 0
+      ? `First start ${nameSome(down.map(nodeName))}, because a manager that is down keeps the old key. `
+      : "";
   return at(
     "manual",
-    "Keep the old key, which opens existing snapshot files and managers that are down. Copy the new key to each manager's unlock-key-file before it restarts.",
-    "(umask 077; set -C; swarmctl cluster unlock-key --quiet > old-unlock-key.txt)",
-    "(umask 077; set -C; swarmctl cluster unlock-key --rotate --quiet > new-unlock-key.txt)",
+    `${first}Keep the old key, which opens existing snapshot files. Copy the new key to each running manager's unlock-key-file.`,
+    `(umask 077; set -C; swarmctl cluster unlock-key --quiet > ${nameFile("old-unlock-key", digest)})`,
+    `(umask 077; set -C; swarmctl cluster unlock-key --rotate --quiet > ${nameFile("new-unlock-key", digest)})`,
   );
+}
+
+/** The files of an earlier removal may still be there. `id` identifies what is being replaced. */
+function nameFile(stem: string, id: string): string {
+  return `${stem}${id && `-${id.replace(/\W/g, "").slice(0, 8)}`}.txt`;
 }
 
 function checkWeb(view: ReadView, { rootCa }: Cluster, serviceId: string): Progress {
@@ -186,9 +263,8 @@ function checkNewBackups(view: ReadView, record: OffboardingRecord): Progress {
     return at(
       "manual",
       "Nothing is backed up until you do this. Create a location with new storage credentials, and export them. Leave RESTIC_PASSWORD unset to get a new password.",
-      "swarmctl backup enable NEW_LOCATION --output new-recovery-kit.txt",
+      `swarmctl backup enable NEW_LOCATION --output ${nameFile("new-recovery-kit", record.repositoryId)}`,
     );
-  if (record.phase !== "rotated") return at("waiting");
   const { id } = findRepository(view);
   const lacking = [...listRecords(view, statusRecords)].filter(
     ([key, it]) => key !== swarmKey && it.schedule && (it.repositoryId !== id || it.savedAt === 0),

@@ -80,7 +80,8 @@ export function lockedError(): SwarmdError {
   return new SwarmdError(
     "node-locked",
     "node is locked, and needs a valid unlock key: start swarmd with --unlock-key-file or --unlock-key; " +
-      "to get the key, run `swarmctl cluster unlock-key default` on another manager",
+      "to get the key, run `swarmctl cluster unlock-key default` on another manager; " +
+      "if the key was rotated while this manager was down, start it once with the previous key",
   );
 }
 

@@ -1,4 +1,5 @@
 // Serves the requests that need the backup repository itself, and performs the planner's jobs.
+
 import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import type { EnableBackupsRequest, RecoveryKit } from "@swarmkit/proto/types";
@@ -27,6 +28,7 @@ import type {
   RepositoryResult,
 } from "../../../core/backups/repository-planner.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
+import { reopenRemovals } from "../../../core/offboarding/offboard.ts";
 import { checkFirstUse } from "../../../core/records/manager-support.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -58,7 +60,7 @@ export class RepositoryApi {
   }
 
   async enable(
-    { sharesRepository, variables }: EnableBackupsRequest,
+    { exposesKeys, sharesRepository, variables }: EnableBackupsRequest,
     signal: AbortSignal,
     author: string,
   ): Promise<RecoveryKit> {
@@ -99,7 +101,11 @@ export class RepositoryApi {
           explainLocked(store.view(), messageOf(error)),
         );
       });
-    unwrap(await store.write((tx) => enableBackups(tx, kit, wallNow(), id), author));
+    const enabled = await store.write((tx) => {
+      const outcome = enableBackups(tx, kit, wallNow(), id);
+      return outcome.ok ? (reopenRemovals(tx, exposesKeys) ?? outcome) : outcome;
+    }, author);
+    unwrap(enabled);
     return { variables: kit };
   }
 
