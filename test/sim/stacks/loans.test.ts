@@ -397,6 +397,22 @@ test("a variable that a deployer has stored gets no loan from an administrator's
   expect([listLoans(hosts.view), hosts.service("shop_agent")]).toEqual([before, undefined]);
 });
 
+test("a deployer's variable is blamed only if it is the cause, before the build and at the removal", async () => {
+  const hosts = await start();
+  await hosts.must("cluster update --defaults safe");
+  await hosts.must("user add alice --role deployer --stack shop");
+  await hosts.must("stack env set -p shop SMTP=a", { by: "alice" });
+  const services = { web: { build: "web", volumes: web.volumes, environment: { SMTP: "$SMTP" } } };
+  const { stderr } = await hosts.attempt(deploy, asCi(services));
+  expect(stderr).toContain("permission denied for ci");
+  expect(stderr).not.toContain("stack env");
+  await hosts.must("user add ann --role admin");
+  const asAdmin = await hosts.attempt(deploy, { ...project(services), by: "ann" });
+  expect(asAdmin.stderr).toContain("rights of alice");
+  expect(hosts.engine.builds).toEqual([]);
+  expect(await hosts.must("user offboard alice -y")).toMatch(/rights of alice: SMTP/);
+});
+
 test("an administrator's change that nodes would reject leaves the service running", async () => {
   const hosts = await start("--mounts");
   const before = hosts.service("shop_web").spec;

@@ -287,6 +287,7 @@ interface LoadedStack
   /** The services of `parts`, and those that build their images. */
   readonly builders: PlanInput["stack"]["services"];
   readonly isStored: boolean;
+  readonly isLimited: boolean;
   /** The images that were built with stored files. */
   readonly storedImages: readonly ProjectImage[];
 }
@@ -294,7 +295,7 @@ interface LoadedStack
 async function loadStack(
   context: CommandContext,
   flags: PrepareFlags,
-  { files, stored }: OpenProject,
+  { authority, files, stored }: OpenProject,
 ): Promise<LoadedStack> {
   const { compose, loaded } = files;
   if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
@@ -342,6 +343,7 @@ async function loadStack(
     profiles,
     stack,
     isStored: !!stored,
+    isLimited: authority !== undefined,
     storedImages: stored?.project.images ?? [],
   };
 }

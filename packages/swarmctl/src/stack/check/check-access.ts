@@ -27,6 +27,8 @@ interface Draft extends Pick<PlanInput, "data" | "profiles" | "stack"> {
   readonly parts: Stack;
   /** Stored files are deployed without a build. */
   readonly isStored: boolean;
+  /** Whether the deployment has only the rights of a deployer who has stored a part of it. */
+  readonly isLimited: boolean;
   /** The host paths that relative bind mounts refer to. */
   readonly projectPaths?: readonly string[];
 }
@@ -35,9 +37,11 @@ interface Draft extends Pick<PlanInput, "data" | "profiles" | "stack"> {
 export async function checkAccessEarly(context: CommandContext, draft: Draft): Promise<void> {
   const { compose, data, parts, profiles, projectPaths = [], stack } = draft;
   const isBuilt = !draft.isStored && parts.services.some(({ build }) => build !== undefined);
-  if ((!isBuilt && projectPaths.length === 0) || !(await hasUserRole(context, "deployer"))) return;
+  if (!isBuilt && projectPaths.length === 0) return;
+  const isDeployer = await hasUserRole(context, "deployer");
+  if (!isDeployer && !(isBuilt && draft.isLimited)) return;
   const present = await loadPresent(context);
-  if (projectPaths.length > 0) await checkHomeExists(context, stack.name, present);
+  if (isDeployer && projectPaths.length > 0) await checkHomeExists(context, stack.name, present);
   if (!isBuilt) return;
   const images = await assumeImages(context, parts, present);
   const facts = { retries: new Map(), comparisons: new Map(), history: [], prunes: false, dir: "" };

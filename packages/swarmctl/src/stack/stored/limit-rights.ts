@@ -6,6 +6,7 @@ import { withRightsLimit } from "@swarmkit/spec/admission";
 import { toWarning } from "@swarmkit/spec/local-data-operations";
 import type { ControlClient } from "../../client/control-client.ts";
 import { RpcError } from "../../client/rpc-error.ts";
+import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 
 export interface Authority {
@@ -24,8 +25,11 @@ export function limitRights(
   const call: ControlClient["call"] = (name, request) =>
     client
       .call(name, withRightsLimit(request as Message, limit) as typeof request)
-      .catch((error: unknown) => {
+      .catch(async (error: unknown) => {
         if (!(error instanceof RpcError) || error.status !== "PERMISSION_DENIED") throw error;
+        // If the caller's own rights are refused too, the limit is not the cause.
+        if (name === "CheckChanges" && (await hasUserRole(context, "deployer")))
+          await client.call(name, request);
         const finding = toWarning("limited-rights", limit.stack, error.message, remedy);
         throw new RpcError(error.status, error.message, false, { ...finding, severity: "error" });
       });

@@ -1,6 +1,9 @@
+import { listLoans, parseLoan, toLoanClaim } from "@swarmkit/spec/loans";
+import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
+import { putRecord } from "../records/records.ts";
 import { succeedNodes } from "./successors.ts";
 
 function recover(harness, labels = {}) {
@@ -62,4 +65,18 @@ test.each([
   harness.batch((store) => succeedNodes(store, formers));
   harness.settle();
   expect(harness.get("service", "service-1").spec.task.placement.constraints).toEqual(rewritten);
+});
+
+test("a lost host's loans end, and its successor's directory stays protected", () => {
+  const harness = new ComponentHarness([]);
+  harness.create("node", aNode({ id: "successor", description: { hostname: "new" } }));
+  for (const name of ["mount/old:/srv/data", "device/old:/dev/sdb", "mount/@all:/srv/all"]) {
+    const claim = toLoanClaim({ ...parseLoan(name).value, stack: "shop", nodeId: "" });
+    harness.batch((it) => it.update((tx) => putRecord(tx, claimRecords, claimKey(claim), claim)));
+  }
+  expect(recover(harness).join()).toMatch(/lend shop mount\/new:\/srv\/data'.*device\/new:/);
+  expect(listLoans(harness.view)).toMatchObject([
+    { nodes: "@all", isEnded: false },
+    { nodes: "new", nodeId: "successor", source: "/srv/data", isEnded: true },
+  ]);
 });

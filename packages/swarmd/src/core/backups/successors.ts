@@ -1,4 +1,5 @@
 // Lets the nodes of a recovered swarm take the places of the lost ones, so that placement constraints can be met.
+
 import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import type { FormerNode } from "@swarmkit/spec/backups";
@@ -11,12 +12,25 @@ import {
   toHostName,
 } from "@swarmkit/spec/directories";
 import { labelPrefix } from "@swarmkit/spec/labels";
-import type { RecordKind } from "@swarmkit/spec/records";
+import {
+  admitsLinks,
+  formatLendCommand,
+  formatLoan,
+  listLoans,
+  toLoanClaim,
+} from "@swarmkit/spec/loans";
+import { claimKey, claimRecords, type RecordKind } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { changeRecord, listRecords } from "../records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import { succeedSlots } from "../records/slot-data.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 
@@ -62,6 +76,7 @@ export function succeedNodes(store: Batch, formers: readonly FormerNode[]): read
   for (const [former, node] of successors) {
     passOn(store, homeRecords, former, () => toHostName(node));
     passOn(store, directoryRecords, former, (it) => toSuccessor(it, toHostName(node)));
+    notes.push(...endLoans(store, former, node));
   }
   succeedSlots(store, formers);
   const rewrite = (task: TaskSpec): TaskSpec => rewriteConstraints(task, successors);
@@ -94,6 +109,27 @@ function passOn<T extends HostName>(
     if (it.nodeId === former.id || hasRejoined)
       store.update((tx) => changeRecord(tx, kind, key, change(it)));
   }
+}
+
+/**
+ * A path or a device may be something else on another host, so only an administrator lends it there. The restored files
+ * may have the stack's links, against which an ended loan still protects.
+ */
+function endLoans(store: Batch, former: FormerNode, node: Node): readonly string[] {
+  if (hostOf(node) === former.hostname) return [];
+  return listLoans(store)
+    .filter(({ nodeId, nodes }) => nodeId === former.id || nodes === former.hostname)
+    .flatMap((loan) => {
+      const next = { ...loan, nodes: hostOf(node), nodeId: node.id, isEnded: true };
+      const claim = toLoanClaim(next);
+      store.update((tx) => {
+        removeRecord(tx, claimRecords, claimKey(toLoanClaim(loan)));
+        if (admitsLinks(loan) && !findRecord(tx, claimRecords, claimKey(claim)))
+          putRecord(tx, claimRecords, claimKey(claim), claim);
+      });
+      if (loan.isEnded) return [];
+      return `the loan ${formatLoan(loan)} has ended with its host; for the deployers of ${loan.stack}, run '${formatLendCommand(loan.stack, [next])}'`;
+    });
 }
 
 /** The lost host is asked for its files if it returns, because they are later than any backup. */

@@ -8,8 +8,10 @@ import { listMembers } from "@swarmkit/spec/pods";
 import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
 import { receiverRecords } from "../notify/records.ts";
 import { findGateway } from "../records/gateway.ts";
+import { readProject, type Stamp } from "../records/projects.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
+import { isSamePerson } from "../users/keys.ts";
 import { hasExternalCa, savesBackups } from "./exposure.ts";
 import type { Person } from "./person.ts";
 
@@ -26,7 +28,12 @@ export function listAdvice(
     /[#@]/.test(name),
     `Disable the account of ${name} at the identity provider. This swarm refuses its logins, unless the leader has an earlier release.`,
   );
-  if (!wasAdmin) return [...account, ...listApplications(view, (it) => stacks.includes(it))];
+  if (!wasAdmin)
+    return [
+      ...account,
+      ...listStored(view, name, stacks),
+      ...listApplications(view, (it) => stacks.includes(it)),
+    ];
   const leaving = new Set(issued.flatMap(({ id, isKept }) => (isKept ? [] : id)));
   const staying = <T extends { readonly id: string }>(all: ReadonlyMap<string, T>): [string, T][] =>
     [...all].filter(([, { id }]) => !leaving.has(id));
@@ -35,14 +42,7 @@ export function listAdvice(
     advise(
       `Remove the SSH access of ${name} from every host. An administrator is root on all of them, so reinstall any host that you no longer trust.`,
     ),
-    ...when(
-      hasExternalCa(cluster),
-      "Rotate the root at your external CA, because the nodes' keys could have been copied.",
-    ),
-    ...when(
-      cluster.spec.encryptionConfig.autoLockManagers,
-      "Check that each manager's unlock-key-file has the new key. A manager that was down during the rotation must first start once with the old key.",
-    ),
+    ...listOwnKeys(cluster),
     ...listApplications(view, () => true),
     ...listRegistriesAndCertificates(view),
     ...forNames(
@@ -88,6 +88,43 @@ export function listAdvice(
       "swarmctl notify ls",
     ),
   ];
+}
+
+function listOwnKeys(cluster: Cluster): readonly OffboardingAdvice[] {
+  return [
+    ...when(
+      hasExternalCa(cluster),
+      "Rotate the root at your external CA, because the nodes' keys could have been copied.",
+    ),
+    ...when(
+      cluster.spec.encryptionConfig.autoLockManagers,
+      "Check that each manager's unlock-key-file has the new key. A manager that was down during the rotation must first start once with the old key.",
+    ),
+  ];
+}
+
+/** What a deployer has stored limits every deployment that uses it to that deployer's rights. */
+function listStored(
+  view: ReadView,
+  name: string,
+  stacks: readonly string[],
+): readonly OffboardingAdvice[] {
+  const isOwn = (it: Stamp | undefined): boolean =>
+    it?.limit !== undefined && isSamePerson(name, it.author);
+  return stacks.flatMap((stack) => {
+    const { variables, versions } = readProject(view, stack);
+    return [
+      ...forNames(
+        `Review these variables of ${stack}, and set or remove them again, because deployments that use them have only the rights of ${name}`,
+        variables.filter(isOwn).map((it) => it.name),
+        `swarmctl stack env ls -p ${stack} --show-values`,
+      ),
+      ...when(
+        isOwn(versions.at(-1)),
+        `Deploy ${stack} from a checkout, because ${name} has stored its current files.`,
+      ),
+    ];
+  });
 }
 
 function listRegistriesAndCertificates(view: ReadView): readonly OffboardingAdvice[] {
