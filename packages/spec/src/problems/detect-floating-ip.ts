@@ -30,6 +30,30 @@ export function detectFloatingIp({ isPartial, nodes, nowMs, state }: SwarmFacts)
   return [isRecent ? { undecided: `${found.code}/${address}` } : found];
 }
 
+/** Returns undefined unless a host that the managers cannot reach may hold the address. */
+function explainUnheld(
+  reports: readonly NodeReport[],
+  lost: readonly NodeReport[],
+): { readonly text: string; readonly why?: string; readonly remedy: string } | undefined {
+  const claimant = lost.find(({ source }) => reports.some(({ holder }) => holder === source));
+  if (claimant !== undefined) {
+    const name = nodeName(claimant.node);
+    return {
+      text: "is on a node that is down",
+      why: `${name} is down for the managers, but tells the other candidates that it holds the address`,
+      remedy: `if clients cannot connect, power ${name} off; otherwise, repair its connection to the managers`,
+    };
+  }
+  if (reports.some(({ problem }) => wireTexts.addressLeft.parse(problem))) {
+    const remedy =
+      "repair the network between the nodes; if clients cannot connect, power off the host with that MAC address ('ip link' shows it)";
+    return { text: "is on a host that is cut off", remedy };
+  }
+  if (lost.length === 0) return undefined;
+  const remedy = `check the power of ${nameNodes(lost)}, and the network between the nodes`;
+  return { text: "is on no node that the managers reach", remedy };
+}
+
 /** Returns the most serious problem. */
 export function judgeFloatingIp(
   address: string,
@@ -48,23 +72,18 @@ export function judgeFloatingIp(
     installed.length < Math.min(2, live.length)
       ? "install keepalived on at least two nodes ('swarmctl up' does on managers), and use an unused address of their subnet"
       : "use an unused address of the nodes' subnet";
-  const lost = listReports(nodes).find(
-    (it) =>
-      it.source && !live.includes(it.node) && reports.some(({ holder }) => holder === it.source),
-  );
-  if (holders.length === 0 && lost !== undefined) {
-    const name = nodeName(lost.node);
-    const why = `${name} is down for the managers, but tells the other candidates that it holds the address`;
-    const remedy = `if clients cannot connect, power ${name} off; otherwise, repair its connection to the managers`;
-    return found("floating-ip-unheld", "is on a node that is down", why, { remedy });
+  if (holders.length === 0) {
+    const lost = listReports(nodes).filter((it) => it.source && !live.includes(it.node));
+    const {
+      remedy,
+      text,
+      why = obstacles,
+    } = explainUnheld(reports, lost) ?? {
+      text: "is on no node",
+      remedy: candidateRemedy,
+    };
+    return found("floating-ip-unheld", text, why, { remedy });
   }
-  if (holders.length === 0 && reports.some(({ problem }) => wireTexts.addressLeft.parse(problem))) {
-    const remedy =
-      "repair the network between the nodes; if clients cannot connect, power off the host with that MAC address ('ip link' shows it)";
-    return found("floating-ip-unheld", "is on a host that is cut off", obstacles, { remedy });
-  }
-  if (holders.length === 0)
-    return found("floating-ip-unheld", "is on no node", obstacles, { remedy: candidateRemedy });
   if (holders.length > 1) {
     const why = `${nameNodes(holders)} do not receive each other's VRRP packets`;
     const remedy =

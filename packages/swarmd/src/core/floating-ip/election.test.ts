@@ -251,6 +251,13 @@ test("an address that a cut-off host answers for is not reported as unheld", () 
   expect(reasons[0].remedy).toMatch(/^repair the network/);
 });
 
+test("no other address is advised while a candidate that is down may hold this one", () => {
+  const other = reporting(1, { role: "standby" });
+  const down = { ...other, status: { ...other.status, state: "DOWN" } };
+  const { reasons } = judgeFloatingIp(address, [down, reporting(2, { problem: "no link" })]);
+  expect(reasons[0].remedy).toBe("check the power of n1, and the network between the nodes");
+});
+
 test("a deaf second holder makes the takeover executable run every five seconds at most", () => {
   const schedule = new TakeoverSchedule();
   const sent = plan([reporting(1, { role: "holder", peers: "192.0.2.1" })]);
