@@ -590,7 +590,8 @@ export const messages: Readonly<Record<string, string>> = {
 7 home string map
 8 accepted_risks string repeated
 9 explains_risks bool
-10 has_compared_copies bool`,
+10 has_compared_copies bool
+11 is_redeployment bool`,
   CheckBackupsRequest: `swarmkit.extension.v1.CheckBackupsRequest
 1 read_data bool
 2 repair bool

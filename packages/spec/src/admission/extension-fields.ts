@@ -16,6 +16,7 @@ export function toIntent(parts: Partial<ChangeIntent>): ChangeIntent {
     isReviewed: false,
     stack: "",
     isRollback: false,
+    isRedeployment: false,
     orphans: [],
     isAtomic: false,
     home: {},

@@ -146,6 +146,7 @@ export interface ProposedVariable {
   readonly author: string;
   /** Whether it has had the new value before. */
   readonly wasReplaced: boolean;
+  readonly wasRemoved: boolean;
   readonly isCleared: boolean;
 }
 

@@ -95,7 +95,7 @@ export function findDowngrade(
   { action, after, before }: ProposedService,
   { facts: { intent }, removedServices, state }: Proposal,
 ): Objections {
-  if (action !== "restore" || !intent?.stack) return undefined;
+  if (!intent?.stack || !mayGoBack(action, intent)) return undefined;
   const sources = listWrites(after).map(({ source }) => source);
   // A service that is recreated under its former name takes the data from one that is removed.
   const holders = before ? [before] : sources.length > 0 ? [...removedServices.values()] : [];
@@ -106,7 +106,9 @@ export function findDowngrade(
     .find(({ kind, mount }) => kind === "downgrade" && sources.includes(mount.source));
   if (found === undefined) return undefined;
   const name = serviceName(found.holder);
-  const [image] = found.image.split("@");
+  const [tag] = found.image.split("@");
+  const isRebuilt = listImages(after.task).some((it) => it.split("@")[0] === tag);
+  const image = isRebuilt ? `a later build of ${tag}` : tag;
   const services = listServices(state, intent.stack);
   const undone = services
     .filter((it) => it.updateStatus?.state === "ROLLBACK_COMPLETED" && hasUpdateFailed(it, state))
@@ -131,6 +133,10 @@ export function findDowngrade(
   };
 }
 
+function mayGoBack(action: ProposedService["action"], intent: ChangeIntent | undefined): boolean {
+  return action === "rollback" || action === "restore" || intent?.isRedeployment === true;
+}
+
 /** Whether the rules need `missingImages`, for which every manager may have to be asked. */
 export function restoresPushedImage(
   state: SwarmState,
@@ -140,8 +146,7 @@ export function restoresPushedImage(
   if (intent?.isReviewed) return false;
   return [...new Proposal(state, changes, { intent, skipsWarnings: true }).services.values()].some(
     ({ action, after }) =>
-      (action === "rollback" || action === "restore") &&
-      listImages(after.task).some(findPushedDigest),
+      mayGoBack(action, intent) && listImages(after.task).some(findPushedDigest),
   );
 }
 
@@ -149,9 +154,9 @@ export function findLostImage(
   { action, after, before }: ProposedService,
   { facts, state }: Proposal,
 ): Objections {
-  if (action !== "rollback" && action !== "restore") return undefined;
+  if (!mayGoBack(action, facts.intent)) return undefined;
   // The service already depends on the images that its tasks run, so a rollback to those makes nothing worse.
-  const running = action === "rollback" && before ? listImages(findRunningSpec(before).task) : [];
+  const running = action !== "restore" && before ? listImages(findRunningSpec(before).task) : [];
   return listImages(after.task)
     .filter((image) => !running.includes(image))
     .flatMap((image) => explainLostImage(state, image, facts.missingImages) ?? [])

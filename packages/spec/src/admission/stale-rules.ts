@@ -22,12 +22,20 @@ import {
 import { nameRisk } from "./risks.ts";
 
 export function findRevertedVariable(variable: ProposedVariable): Objections {
-  const { author, name, stack, wasReplaced } = variable;
+  const { author, name, stack, wasRemoved, wasReplaced } = variable;
   if (!wasReplaced) return undefined;
+  const risk = nameRisk("revert", stack, name);
+  // The checkout may have the only copy of the value.
+  if (wasRemoved)
+    return {
+      reason: `variable ${name} was removed by ${author}, and would get an earlier value again`,
+      remedy: "if the stack needs it, store it with 'swarmctl stack env set'",
+      risk,
+    };
   return {
     reason: `variable ${name} would return to a value that was replaced, most recently by ${author}`,
     remedy: adviseStored(name),
-    risk: nameRisk("revert", stack, name),
+    risk,
   };
 }
 
@@ -83,8 +91,9 @@ export function findRevertedSecrets(service: ProposedService, proposal: Proposal
   if (stack === undefined || !(isRollback || mayBeStale(service, proposal))) return undefined;
   const gained = listSecretsBeyond(after, before?.spec);
   if (gained.length === 0 || !keepsProject(proposal.state, after)) return undefined;
+  const lost = listSecretsBeyond(before?.spec, after);
   return gained
-    .filter((reference) => isReplaced(reference, stack, proposal))
+    .filter((reference) => isReplaced(reference, lost, stack, proposal))
     .map(({ secretName }): Objection => {
       const name = withoutDigest(secretName);
       const reason = `secret ${name} ${isRollback ? "returns" : "would return"} to data that was replaced`;
@@ -105,7 +114,8 @@ function mayBeStale({ action }: ProposedService, { facts, isDeployment }: Propos
 }
 
 function isReplaced(
-  { secretId, secretName }: SecretReference,
+  { file, secretId, secretName }: SecretReference,
+  lost: readonly SecretReference[],
   stack: string,
   proposal: Proposal,
 ): boolean {
@@ -115,8 +125,13 @@ function isReplaced(
   if (spec === undefined) return false;
   const { identity, series } = toSecretVersion(secretId, spec);
   const history = historiesOf(proposal, stack).find((it) => it.series === series);
-  // After a rollback, the stack uses a replaced version again.
-  return history?.replaced.includes(identity) === true && !usedBy(proposal, stack).has(secretId);
+  if (!history?.replaced.includes(identity)) return false;
+  // After a rollback, the whole stack uses a replaced version again, and further services may join it.
+  const used = usedBy(proposal, stack);
+  const isUsed = (wanted: string): boolean =>
+    used.some((it) => it.series === series && it.identity === wanted);
+  const isSwapped = lost.some((it) => it.file?.name === file?.name);
+  return isSwapped || !isUsed(identity) || isUsed(history.current);
 }
 
 const historiesOf = cachePerProposal(({ state }: Proposal, stack: string) =>
@@ -126,5 +141,8 @@ const historiesOf = cachePerProposal(({ state }: Proposal, stack: string) =>
 const usedBy = cachePerProposal(({ state }: Proposal, stack: string) => {
   const services = state.find("service", { by: "all" }).filter((it) => stackOf(it) === stack);
   const references = services.flatMap(({ spec }) => spec.task.container?.secrets ?? []);
-  return new Set(references.map(({ secretId }) => secretId));
+  return references.flatMap(({ secretId }) => {
+    const spec = state.get("secret", secretId)?.spec;
+    return spec ? toSecretVersion(secretId, spec) : [];
+  });
 });

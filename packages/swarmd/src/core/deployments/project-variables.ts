@@ -125,7 +125,8 @@ function planUpdate(
     if (after !== before) all.set(keyOf(change), { ...after, earlier });
     if (before === undefined || isRemoved || before.value === value) continue;
     const wasReplaced = before.replaced.includes(digest(value));
-    proposed.push({ stack, name, author: before.author, isCleared: value === "", wasReplaced });
+    const { author, isRemoved: wasRemoved } = before;
+    proposed.push({ stack, name, author, isCleared: value === "", wasRemoved, wasReplaced });
   }
   const variables = withoutOldRemovals([...all.values()]);
   const bytes = encodeUtf8(JSON.stringify(variables)).length;
