@@ -329,6 +329,39 @@ test("restart does not release the version of a paused update to the other repli
   expect(project.service("web").spec).toEqual(spec);
 });
 
+describe("rolling back one service", () => {
+  async function released(...tags: readonly number[]): Promise<Project> {
+    const project = new Project();
+    for (const tag of tags) {
+      project.write({ web: { image: `web:${tag}` } });
+      await project.type("deploy");
+    }
+    return project;
+  }
+
+  test("skips restarts", async () => {
+    const project = await released(1, 2, 3);
+    for (const line of ["restart web", "restart"]) await project.type(line);
+    const output = await project.type("rollback web");
+    expect(project.images("shop_web")).toBe("web:2");
+    expect(output).toContain("Rolling back service shop_web to revision 2: image web:3 → web:2");
+    expect(output).not.toContain(project.service("web").id);
+  });
+
+  test("says so if it only undoes scaling", async () => {
+    const project = await released(1, 2);
+    await project.type("service scale web=2");
+    expect(await project.type("rollback web")).toMatch(/keeps its version.*add --to 1\n/);
+    expect(project.images("shop_web")).toBe("web:2");
+  });
+
+  test.each(["ps", "restart"])("fails without an earlier version, after %s", async (line) => {
+    const project = await released(1);
+    await project.type(line);
+    expect(await project.type("rollback web", 1)).toMatch(/shop_web: .*no earlier version/);
+  });
+});
+
 test("a failure that its node has not explained has no empty cause", async () => {
   const project = await deployed({ web: { image: "web:1" } });
   project.write({ web: { image: "web:1", command: crashingCommand } });
@@ -344,6 +377,8 @@ test("start fails if a service keeps crashing", async () => {
   await project.type("deploy -d");
   await project.type("stop");
   expect(await project.type("start --timeout 5m", 7)).toContain("keeps crashing");
+  project.advance(30_000);
+  expect(await project.type("start")).toContain("shop_web is not stopped, but no task is serving");
 });
 
 test.each([
@@ -358,6 +393,9 @@ test.each([
   await hosts.backUp();
   await hosts.ctl("stop -p shop");
   expect(await hosts.ctl("backup run shop_app", "", undefined, code)).toContain(text);
+  const files = { "compose.yaml": "services: {app: {image: app}}" };
+  const short = await hosts.run({ line: "backup run app", files });
+  expect(short.stdout + short.stderr).toContain(text);
   hosts.fill(["shop_a"], "later");
   await hosts.ctl("backup restore shop_app");
   expect(await hosts.ctl("ps -p shop")).toContain("Stopped");

@@ -1,11 +1,13 @@
 // What a deployer stores gives the deployer nothing more when an administrator deploys it.
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose's syntax
+
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { withRightsLimit } from "../../../packages/spec/src/admission/index.ts";
 import { noProcessesConstraint } from "../../../packages/spec/src/policies/index.ts";
 import { packFiles } from "../../../packages/swarmctl/src/stack/stored/project-files.ts";
 import { applyRightsLimit } from "../../../packages/swarmd/src/core/access/project-rules.ts";
+import { recordImage } from "../../../packages/swarmd/src/core/images/pushed-images.ts";
 import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import { ci, ProjectWorld, toCompose } from "./project-world.ts";
@@ -248,6 +250,10 @@ test("an administrator's stored files do not run an image that was chosen later"
   await world.must("cluster update --defaults safe");
   await world.must(deploy, having({ build: ".", cap_add: ["SYS_ADMIN"] }));
   const { task } = world.service("shop_web").spec;
+  // The simulated manager does not record pushes.
+  const [name, digest] = task.container.image.split("@");
+  const image = { name, digest, blobs: [], platform: { os: "linux", architecture: "amd64" } };
+  world.swarm.write((tx) => recordImage(tx, image, world.swarm.now));
   expect(await world.must(`${deploy} --stored`)).toContain("up to date");
   await world.must(deploy, having({ image: "chosen" }));
   await world.must(`${deploy} --revision 1`);

@@ -59,6 +59,48 @@ describe.each(Object.entries(sources))("a variable from %s", (_, { bare, having 
   });
 });
 
+test("the advice for a removed variable does not delete its last copy", async () => {
+  const world = await ProjectWorld.start();
+  const checkout = sources[".env"].having("only");
+  await world.ctl(deploy, checkout);
+  await world.ctl("stack env rm -p shop KEY");
+  const printed = await world.ctl(deploy, { ...checkout, exitCode: 1 });
+  expect(printed).toMatch(/KEY was removed by ann.*'swarmctl stack env set'/s);
+  expect(printed).not.toMatch(/stored value|up to date/);
+});
+
+test("setting a variable warns of a name or a stack that may be misspelled", async () => {
+  const world = await ProjectWorld.start();
+  const files = { "compose.yaml": toCompose({ environment: ["PASSWORD"] }) };
+  await world.ctl(deploy, { files, shell: { PASSWORD: "a" } });
+  const set = (words: string) => world.ctl(`stack env set -p ${words}=b`);
+  expect(await set("shop PASSWORD")).not.toContain("Warning");
+  expect(await set("shop PASWORD")).toMatch(/Warning: PASWORD is new.*did you mean PASSWORD\?/);
+  await world.ctl("deploy web", { files });
+  expect(await set("shop PASSWORD")).not.toContain("--stored");
+  expect(await set("shpo PASSWORD")).toMatch(/Warning: stack shpo is not deployed[^\n]*\n$/);
+});
+
+test("a rollback of one service names the variables that it leaves behind", async () => {
+  const world = await ProjectWorld.start();
+  for (const value of ["a", "b"]) await world.ctl("deploy", sources[".env"].having(value));
+  expect(await world.ctl("rollback -p shop web")).toContain("uses the newer KEY");
+});
+
+test("a checkout without a secret's file learns how to do without it", async () => {
+  const world = await ProjectWorld.start();
+  const files = { "compose.yaml": withSecret({ file: "key" }) };
+  expect(await world.ctl(deploy, { files, exitCode: 1 })).toContain("'environment: NAME'");
+});
+
+test("an earlier revision's files need the images that were pushed with them", async () => {
+  const world = await ProjectWorld.start();
+  for (const image of [`swarm.localhost/web@sha256:${"ab".repeat(32)}`, "web:2"])
+    await world.ctl(deploy, { files: { "compose.yaml": toCompose({ image }) } });
+  const printed = await world.ctl(`${deploy} --revision 1`, { exitCode: 1, user: undefined });
+  expect(printed).toContain("has been removed from the swarm");
+});
+
 test("the leader judges the variables again when they are written", async () => {
   const world = await ProjectWorld.start();
   const update = (value: string, acceptedRisks: string[] = []) => {
@@ -276,6 +318,26 @@ describe("a replaced secret", () => {
     await world.ctl("stack deploy --stored shop");
     expect([world.container()?.image, world.secretOf()]).toEqual(["web:1", "new"]);
   });
+});
+
+test("a replaced secret needs consent to return while another service still uses it", async () => {
+  const world = await ProjectWorld.start();
+  const shared = (key: string, ...names: readonly string[]) => {
+    const services = names.map((name) => [name, { image: "web:1", secrets: ["key"] }]);
+    const compose = { services: Object.fromEntries(services), secrets: { key: { file: "key" } } };
+    return { files: { "compose.yaml": JSON.stringify(compose), key } };
+  };
+  await world.ctl("deploy", shared("leaked", "web", "worker"));
+  expect(await world.ctl("deploy web", shared("new", "web", "worker"))).toContain(
+    "another version of secret shop_key stays in use by shop_worker",
+  );
+  for (const names of [["web", "worker"], ["added"]])
+    expect(await world.ctl("deploy", { ...shared("leaked", ...names), exitCode: 1 })).toContain(
+      "revert:shop:secret/shop_key",
+    );
+  await world.ctl("deploy", shared("new", "web", "worker"));
+  await world.ctl("stack rollback shop --to 1");
+  await world.ctl("deploy", shared("leaked", "web", "worker", "added"));
 });
 
 describe("the stored files of a larger project", () => {

@@ -56,3 +56,18 @@ test.runIf(hasRelease)("0.5.0 deploys and removes a stack with a stored project"
   await world.ctl("stack rm shop", { program });
   expect([...world.stored.keys()].filter((name) => name.startsWith("stack-files"))).toEqual([]);
 });
+
+test.runIf(hasRelease)("a stored variable does not undo a change by 0.5.0", async () => {
+  const program = await importOlder();
+  const world = await ProjectWorld.start();
+  const files = { "compose.yaml": toCompose({ environment: { URL: "db://${KEY}@db" } }) };
+  const having = (key: string) => ({ files: { ...files, ".env": `KEY=${key}` } });
+  await world.ctl("deploy", having("leaked"));
+  await world.ctl("stack deploy", { program, ...having("second") });
+  for (const checkout of [{ files }, having("leaked")])
+    expect(await world.ctl("deploy", { ...checkout, exitCode: 1 })).toContain("revert:shop:KEY");
+  await world.ctl("stack env set -p shop KEY=third");
+  await world.ctl("stack deploy", { program, ...having("second") });
+  await world.ctl("deploy", { files });
+  expect(world.container()?.env).toEqual(["URL=db://third@db"]);
+});

@@ -205,6 +205,25 @@ test("a deployment of one service builds the images that it needs, and no other"
   ]);
 });
 
+test("--no-build builds nothing, and only the released command goes on with a warning", async () => {
+  const shop = new Shop();
+  expect(await shop.deploy({}, built, "deploy --no-build")).toMatchObject({ exitCode: 2 });
+  expect(shop.builtImages).toEqual([]);
+  expect(await shop.deploy({}, pulled, "deploy --no-build")).toMatchObject({ exitCode: 0 });
+  const { stderr } = await shop.deploy({}, built, "stack deploy --build=false");
+  expect(stderr).toContain("Warning: --no-build");
+});
+
+test("an update repeats neither the ports nor the note about data", async () => {
+  const shop = new Shop();
+  await shop.run({ line: "cluster update --defaults safe" });
+  const data = "volumes: [/data]";
+  expect((await show(shop, `${pulled}, ${data}`)).text).toMatch(/Ports of.*if the host/s);
+  const { text } = await show(shop, `image: shop:2, ${data}`);
+  expect(text).toContain("Deployed shop");
+  expect(text).not.toMatch(/Ports of|if the host/);
+});
+
 test("a pipe gets the whole digest and every step, whether or not stderr is a terminal", async () => {
   const shop = new Shop();
   const { stderr, stdout } = await shop.deploy({});

@@ -72,6 +72,15 @@ describe("after the database has migrated its files", () => {
     },
   );
 
+  test("an earlier revision's files need the same consent as a rollback", async () => {
+    const { deploy, run } = await start();
+    await deploy("good-2", "good-1");
+    await deploy("good-2", "good-2");
+    expect(await run("stack deploy --revision 1 shop", 1)).toContain(consent);
+    await run("stack deploy --revision 2 shop");
+    await run(`stack deploy -d --revision 1 shop ${consent}`);
+  });
+
   test("stack promote leads back from a failed hook", async () => {
     const { deploy, follow, run } = await start({ web: hook });
     await deploy("good-2", "exit-1", 7);

@@ -185,6 +185,7 @@ async function planLoadedStack(
   const prunes = flags.prune === true;
   await checkAccessEarly(context, { ...placed, compose, data, parts, profiles, stack });
   if (!placed.isStored && placed.builders.some(({ build }) => build !== undefined)) {
+    if (flags.build === false) objectToNoBuild(context, flags);
     const before = await loadPresent(context);
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
     await built.build(context, placed.builders, before.nodes, flags.quiet === true);
@@ -218,6 +219,7 @@ async function planLoadedStack(
     images,
     profiles,
     prunes,
+    isRedeployment: flags.revision !== undefined,
   };
   const prepared = await planAndCheck(
     context,
@@ -235,7 +237,7 @@ async function planLoadedStack(
         describeRestarts(prepared.plan) +
         describeWholeCanaries(prepared.plan) +
         describeUnchecked(prepared.plan, present.cluster) +
-        describeWaits(prepared.plan, present.cluster) +
+        describeWaits(prepared.plan, present.cluster, !!context.terminal && !flags.dryRun) +
         describeAssumedScratch(prepared.plan, present.cluster, placed.projectPaths) +
         describeRunVolumes(prepared.plan, present.cluster),
     );
@@ -246,6 +248,15 @@ async function planLoadedStack(
   const files = adoption && (await reviewOwnFiles(context, adoption, prepared.plan));
   const risks = [prepared, placed, files].flatMap((it) => it?.risks ?? []);
   return { ...prepared, acceptedCodes, adoption, ownFiles: files, recordHome, risks };
+}
+
+/** Scripts may pass `--build=false` to `stack deploy`, where it only turns `--build` off. */
+function objectToNoBuild({ tell }: CommandContext, { scope }: PrepareFlags): void {
+  const what = "--no-build cannot be applied";
+  const why = "a deployment always builds the services that have no other source for their image";
+  const remedy = "to keep the deployed images, use --stored, or deploy only the other services";
+  if (scope !== undefined) throw usageError(what, why, remedy);
+  tell(`Warning: ${what}: ${why}; ${remedy}\n`);
 }
 
 const noLookups: ImageFlags = { noResolveImage: true };

@@ -54,7 +54,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   logs: "web",
   ps: "web",
   restart: "web --detach",
-  rollback: "web",
+  rollback: "web --to 1 --detach",
   run: "web id",
   start: "web",
   stop: "web --detach",

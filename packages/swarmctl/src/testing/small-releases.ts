@@ -116,6 +116,7 @@ export const smallReleases: Handlers = {
     resources: resources.filter(({ kind }) => kind === filters?.kind),
   }),
   CheckChanges: () => ({}),
+  RestoreService: () => ({ service: web }),
   PauseUpdate: () => ({}),
   PromoteUpdate: () => ({}),
   Rebalance: () => ({}),

@@ -10,6 +10,9 @@ const answers: Readonly<Record<string, string>> = {
   "swarmctl cp": "use 'swarmctl task cp'",
   "swarmctl kill": "use 'swarmctl stop' or 'swarmctl restart'",
   "swarmctl ls": "use 'swarmctl stack ls' to list the projects",
+  "swarmctl pause": "use 'swarmctl stop'",
+  "swarmctl unpause": "use 'swarmctl start'",
+  "swarmctl port": "use 'swarmctl ps' to see the published ports",
   "swarmctl rm": "use 'swarmctl stack rm STACK' or 'swarmctl service rm NAME'",
   "swarmctl init":
     "use 'sudo swarmctl up --local' for this host, or 'swarmctl up HOST...' over SSH",
@@ -44,6 +47,7 @@ const forwardPort = "use 'swarmctl port-forward' to reach a port of the service"
 const flagAnswers: Readonly<Record<string, string>> = {
   "swarmctl deploy --force-recreate": "deploy without it, then run 'swarmctl restart'",
   "swarmctl deploy --scale": "deploy without it, then run 'swarmctl service scale NAME=COUNT'",
+  "swarmctl ps --status": "omit it, and see the Status column",
   "swarmctl restart -t": gracePeriod,
   "swarmctl stop -t": gracePeriod,
   "swarmctl run --build": "run 'swarmctl deploy SERVICE' first",

@@ -23,7 +23,7 @@ const files = new Map([
 ]);
 
 const releaseCommands =
-  /^job |^service (?:history|pause|promote|rebalance|resume)|^stack (?:history|rollback)/;
+  /^job |^rollback|^service (?:history|pause|promote|rebalance|resume)|^stack (?:history|rollback)/;
 
 /** The small swarm's services are in no stack, so these commands run outside the project. */
 const usesFullNames = /^(?:exec|logs|ps|restart|rollback|run|start|stop)$/;
@@ -48,7 +48,7 @@ function chooseHandlers(words) {
     return smallTeam;
   if (["run", "service run", "task debug"].includes(words)) return smallOneOffs();
   if (words === "stack resources" || words === "stack release") return withClaim;
-  if (/^stack (?:env|files) /.test(words)) return smallProject;
+  if (/^stack (?:env|files) /.test(words)) return { ...smallReleases, ...smallProject };
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
 }

@@ -215,6 +215,7 @@ describe("a command of Compose that swarmctl lacks", () => {
 
   test("names the command to use", async () => {
     const others = ["config --services", "-f live.yaml -p blog config", "config -q", "stop -t 1"];
+    others.push("up -d --no-build", "port web 80", "pause", "ps --status running");
     const transcript = await transcribe([...habits, ...others], { files, answer: false });
     await expect(transcript).toMatchFileSnapshot("../../../testdata/compose-habits.txt");
   });

@@ -15,11 +15,11 @@ import { tellSwarm } from "../../operations/name-swarm.ts";
 export const shortNameCommands: Readonly<Record<"changing" | "reading", readonly string[]>> = {
   reading: [
     ...["service history", "service logs", "service ps", "task logs", "task stats", "task why"],
-    ...["job logs", "job ls", "job wait", "image outdated", "port-forward"],
+    ...["job logs", "job ls", "job wait", "image outdated", "port-forward", "backup ls"],
   ],
   changing: [
     ...["service pause", "service promote", "service resume", "service rollback", "service run"],
-    ...["service scale", "task debug", "task exec", "job run"],
+    ...["service scale", "task debug", "task exec", "job run", "backup run", "backup verify"],
   ],
 };
 

@@ -1,6 +1,10 @@
-import { isStopped, toStarted } from "@swarmkit/spec";
+import type { Service } from "@swarmkit/proto/types";
+import { isJob, isStopped, isUpdatePaused, toStarted } from "@swarmkit/spec";
+import { hasSurvivor } from "@swarmkit/spec/problems";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { dependenciesOf } from "@swarmkit/spec/stack";
 import { serviceName } from "../../format/names.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findChanged, servicesArgument } from "./find-services.ts";
 import {
@@ -23,5 +27,21 @@ export const projectStart: AnyCommand = defineCommand<LifecycleFlags>({
     const groups = inDependencyOrder([...needed].filter(({ spec }) => isStopped(spec)));
     if (groups.length === 0 && flags.quiet !== true) context.write("No service is stopped\n");
     await applyTransition(context, flags, { verb: "Starting", groups, change: toStarted });
+    for (const service of needed) await warnIfDown(context, service);
   },
 });
+
+/** Between its crashes, a failed version can look as if it were running. */
+async function warnIfDown({ client, tell }: CommandContext, service: Service): Promise<void> {
+  const { id, spec } = service;
+  if (isStopped(spec) || isJob(spec) || isCronJob(spec)) return;
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [id] } });
+  if (
+    hasSurvivor(isUpdatePaused(service) ? service : { ...service, updateStatus: undefined }, tasks)
+  )
+    return;
+  const name = serviceName(service);
+  tell(
+    `Warning: ${name} is not stopped, but no task is serving; run 'swarmctl service ps ${name}'\n`,
+  );
+}

@@ -103,7 +103,7 @@ function explainMissing(habit: Habit): CliError {
 function adviseUp(habit: Habit): string {
   const { flags, services } = habit;
   const passed = [
-    ...flags.filter((it) => ["--build", "--dry-run", "--no-deps"].includes(it)),
+    ...flags.filter((it) => ["--build", "--no-build", "--dry-run", "--no-deps"].includes(it)),
     ...(services.length === 0 ? flags.filter((it) => it === "--remove-orphans") : []),
     ...listValues(habit, "--pull").flatMap((value) => ["--pull", value]),
   ];

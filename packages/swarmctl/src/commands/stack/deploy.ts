@@ -133,7 +133,10 @@ export async function showPlan(
 ): Promise<Review> {
   const { adoption, plan } = prepared;
   const isPlan = isDryRun(flags);
-  const isLeftToLastLine = isOnOneTerminal(context) && isUpToDate(plan);
+  const known = prepared.risks ?? [];
+  const isRefused =
+    !context.confirm && known.some(({ risk = "" }) => !context.acceptedRisks?.includes(risk));
+  const isLeftToLastLine = (isOnOneTerminal(context) || isRefused) && isUpToDate(plan);
   if ((flags.quiet !== true && !isLeftToLastLine) || isPlan)
     context.write(
       formatPlan(plan) +
@@ -144,7 +147,6 @@ export async function showPlan(
   const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);
   const anonymous = await findDiscards(context, listReplacements(prepared), { canCancel });
   const { doubts, losses } = anonymous;
-  const known = prepared.risks ?? [];
   const risks = [
     ...known,
     ...anonymous.risks.filter(({ risk }) => !known.some((it) => it.risk === risk)),

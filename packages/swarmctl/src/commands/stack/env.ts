@@ -1,4 +1,5 @@
 // The commands for the variables that the swarm stores for a stack.
+import { suggest } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import { decodeText, notText } from "../../base/parse/decode-text.ts";
 import { parseText } from "../../base/parse/text.ts";
@@ -12,12 +13,15 @@ import {
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
 import { tellSwarm } from "../../operations/name-swarm.ts";
+import { printFindings } from "../../operations/print-findings.ts";
 import {
+  findStoredProject,
   listVariables,
   removeAllVariables,
   removeVariables,
   setVariables,
 } from "../../stack/stored/variables.ts";
+import { findStackServices } from "./find-stack.ts";
 import { findNamedStack, type StackFlag, stackFlag } from "./named-stack.ts";
 
 interface ChangeFlags extends StackFlag {
@@ -89,8 +93,8 @@ export const stackEnvSet: AnyCommand = defineCommand<ChangeFlags & { readonly st
     const stack = await findNamedStack(context, flags);
     const values = flags.stdin ? await readValue(context, names) : parseValues(context, names);
     tellSwarm(context, `Stack ${stack}`);
-    await setVariables(context.client, stack, values, toFile(flags.for));
-    tellNextStep(context, stack, [...values.keys()]);
+    const known = await setVariables(context.client, stack, values, toFile(flags.for));
+    await tellNextStep(context, stack, [...values.keys()], known);
   },
 });
 
@@ -117,7 +121,7 @@ export const stackEnvRm: AnyCommand = defineCommand<
     if (flags.yes !== true) await confirmRemoval(context, isAll ? ["all variables"] : names);
     if (isAll) return await removeAllVariables(context.client, stack);
     await removeVariables(context.client, stack, names, toFile(flags.for));
-    tellNextStep(context, stack, names);
+    await tellNextStep(context, stack, names);
   },
 });
 
@@ -160,9 +164,32 @@ function toFile(path: string | undefined): string | undefined {
   return path?.replaceAll("\\", "/").replace(/^\.\//, "");
 }
 
-function tellNextStep(context: CommandContext, stack: string, names: readonly string[]): void {
+/** A misspelled name or stack would otherwise look like a completed change of a password. */
+async function tellNextStep(
+  context: CommandContext,
+  stack: string,
+  names: readonly string[],
+  known: readonly string[] = names,
+): Promise<void> {
+  const warn = (reason: string, remedy: string): void =>
+    printFindings(context, [{ reason, remedy }]);
   context.write(names.map((name) => `${name}\n`).join(""));
-  context.tell(
-    `Note: the services change with the next deployment, such as 'swarmctl stack deploy --stored ${stack}'\n`,
-  );
+  if ((await findStackServices(context, stack)).length === 0)
+    return warn(
+      `stack ${stack} is not deployed, so no service changes`,
+      "'swarmctl stack ls' lists the stacks",
+    );
+  for (const name of names.filter((it) => !known.includes(it))) {
+    const near = suggest(name, known);
+    warn(
+      `${name} is new, and has no effect unless the stack's files use it`,
+      near ? `did you mean ${near}?` : "",
+    );
+  }
+  const { isOutdated, versions } = await findStoredProject(context.client, stack);
+  const how =
+    isOutdated || versions.length === 0
+      ? "from the project's directory"
+      : `such as 'swarmctl stack deploy --stored ${stack}'`;
+  context.tell(`Note: the services change with the next deployment, ${how}\n`);
 }

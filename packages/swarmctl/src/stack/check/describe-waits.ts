@@ -12,13 +12,21 @@ import { isCronJob } from "@swarmkit/spec/releases";
 import { toPrintable } from "@swarmkit/spec/text";
 import { describeScratch } from "../../format/local-data/scratch.ts";
 import type { StackPlan } from "../plan/plan.ts";
-import { toPlannedSpec } from "../plan/service-plan.ts";
+import { type ServiceStep, toPlannedSpec } from "../plan/service-plan.ts";
 
 const markAdvice = `To mark a mount as disposable, or as storage that the hosts share, add '${mountRolesPolicy.label}: /cache=scratch,/uploads=shared' to deploy.labels`;
 
-export function describeWaits({ services }: StackPlan, cluster: ClusterSpec | undefined): string {
+/** On a terminal, an update does not repeat the note. */
+export function describeWaits(
+  { services }: StackPlan,
+  cluster: ClusterSpec | undefined,
+  isTerminal: boolean,
+): string {
   const waiting = services.filter((step) => listTies(toPlannedSpec(step), cluster).length > 0);
-  if (waiting.every(({ kind }) => kind === "keep")) return "";
+  const isKnown = (step: ServiceStep): boolean =>
+    step.kind === "keep" ||
+    (isTerminal && step.kind !== "create" && listTies(step.service.spec, cluster).length > 0);
+  if (waiting.every(isKnown)) return "";
   const names = waiting.map((step) => {
     const spec = toPlannedSpec(step);
     const mayBeShare = listTies(spec, cluster).every(

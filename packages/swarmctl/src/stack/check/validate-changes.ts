@@ -38,7 +38,7 @@ interface Subject {
   readonly keyPlaces?: ReadonlyMap<string, Place>;
 }
 
-interface Planned extends Pick<PlanInput, "home"> {
+interface Planned extends Pick<PlanInput, "home" | "isRedeployment"> {
   readonly changes: Changes;
   readonly plan: StackPlan;
   readonly present: Present;
@@ -85,7 +85,7 @@ export async function validateChanges(
   planned: Planned,
   problems: Problems,
 ): Promise<Consents> {
-  const { home = {}, plan, present, stack } = planned;
+  const { home = {}, isRedeployment = false, plan, present, stack } = planned;
   const all = listRequests(planned);
   // The secrets and configs of an unchanged stack can still be outdated, and a service that is at its hook will be released.
   const isIdle = !ofStack(present.services, stack.name).some(awaitsHook);
@@ -108,6 +108,7 @@ export async function validateChanges(
         home,
         orphans,
         isAtomic: true,
+        isRedeployment,
       });
   // An older leader's refusal of a pod is about labels and targets that are not in the file.
   throwFirstError(findings.filter(({ code }) => code === "unsupported-feature"));

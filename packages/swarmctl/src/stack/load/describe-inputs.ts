@@ -1,5 +1,6 @@
 // Says what a deployment takes from its surroundings and what it exposes, which neither the command line nor the plan
 // shows. All of it goes to stderr, because scripts read the plan.
+
 import { relative } from "node:path";
 import type { PortConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "@swarmkit/spec/compose";
@@ -9,6 +10,7 @@ import { toPrintable } from "../../format/printable.ts";
 import { formatPorts } from "../../format/rows/ports.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { StackPlan } from "../plan/plan.ts";
+import { toPlannedSpec } from "../plan/service-plan.ts";
 import type { BuiltImages } from "./build-images.ts";
 
 export function describeFiles({ sources, variables }: LoadedProject, directory: string): string {
@@ -39,7 +41,14 @@ export function describeInputs(
 ): string {
   if (terminal === undefined || isDryRun) return folded + describePorts(plan);
   const services = plan.services.filter(({ kind }) => kind !== "keep");
-  return services.length === 0 ? "" : folded + describePorts({ services });
+  const keysOf = (spec: ServiceSpec): string =>
+    listPorts(spec)
+      .map(({ key }) => key)
+      .join();
+  const republished = services.filter(
+    (step) => step.kind === "create" || keysOf(step.service.spec) !== keysOf(toPlannedSpec(step)),
+  );
+  return services.length === 0 ? "" : folded + describePorts({ services: republished });
 }
 
 /** Returns a line for each service that publishes ports, and marks the ports that are not open yet. */

@@ -44,9 +44,11 @@ async function readSource(
       : await context.findFile(source.path, kind);
   const name = source.kind === "file" ? source.path : "its content";
   if (!found.ok) {
+    const shared =
+      ", or replace 'file' with 'environment: NAME', which the swarm can store for all checkouts";
     return refuse(
       `${name} cannot be read: ${found.why}`,
-      found.remedy ?? "specify a readable file",
+      found.remedy ?? `specify a readable file${kind === "secret" ? shared : ""}`,
     );
   }
   const { length } = found.bytes;

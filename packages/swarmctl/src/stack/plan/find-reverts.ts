@@ -18,7 +18,27 @@ export function findReverts(
   const rotations = findUndoneRotations(input, plan).filter(({ subject }) =>
     risks.every(({ risk }) => risk !== nameRisk("revert", plan.stack, `secret/${subject}`)),
   );
-  return [...rotations, ...findLostVariables(plan)];
+  return [...rotations, ...findPartialRotations(input, plan), ...findLostVariables(plan)];
+}
+
+/** A deployment of single services replaces a shared secret only for those. */
+function findPartialRotations({ present, stack }: PlanInput, plan: StackPlan): readonly Finding[] {
+  const others = ofStack(present.services, plan.stack).filter(
+    (it) => stack.isPartial && plan.services.every(({ wanted }) => wanted.name !== nameOf(it)),
+  );
+  return plan.data.flatMap((step) => {
+    const { kind, name } = step.wanted;
+    if (kind !== "secret" || step.kind !== "create") return [];
+    const old = present.secrets.filter((it) => isVersionOf(name, it));
+    const users = others.filter(({ spec }) => old.some(({ id }) => listDataIds(spec).includes(id)));
+    if (users.length === 0) return [];
+    return toWarning(
+      "partial-rotation",
+      name,
+      `another version of secret ${name} stays in use by ${nameSome(users.map(nameOf))}`,
+      "to replace it everywhere, deploy all services",
+    );
+  });
 }
 
 /** The data in the files may be the very secret that has leaked. */

@@ -42,6 +42,8 @@ export interface PlanInput
   readonly dir: string;
   readonly data: readonly WantedData[];
   readonly comparisons: Comparisons;
+  /** The files are the stored ones of a revision that the user has chosen. */
+  readonly isRedeployment?: boolean;
   /** The state is a viewer's. */
   readonly isRedacted?: boolean;
 }

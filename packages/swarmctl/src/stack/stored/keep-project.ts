@@ -1,6 +1,6 @@
 // Stores the project with a deployment or a rollback, and says what a removal leaves behind.
 
-import type { ProjectVariable } from "@swarmkit/proto/types";
+import type { GetProjectResponse, ProjectVariable } from "@swarmkit/proto/types";
 import { nameRisk, withIntent } from "@swarmkit/spec/admission";
 import type { VariableUse } from "@swarmkit/spec/compose";
 import { keepProjectRow, readSetting } from "@swarmkit/spec/defaults";
@@ -18,6 +18,7 @@ import { toPlannedSpec } from "../plan/service-plan.ts";
 import { listBuiltImages } from "./kept-parts.ts";
 import type { Authority } from "./limit-rights.ts";
 import type { OpenProject } from "./open-project.ts";
+import { findOvertaken } from "./overtaken-variables.ts";
 import { type PackedFiles, packFiles, saveFiles } from "./project-files.ts";
 import { findStoredProject } from "./variables.ts";
 
@@ -63,7 +64,10 @@ export async function planProject<Prepared extends Planned>(
     .call("CheckVariables", { stack, variables: supplied })
     .catch(ignoring("UNIMPLEMENTED"));
   if (checked === undefined) return { ...prepared, project: unkept };
-  const own = checked.findings.filter((it) => needsConsent(it) && !chosen.includes(it.risk ?? ""));
+  const own = [
+    ...checked.findings.filter(needsConsent),
+    ...(await findOvertaken(context, open, input, plan)),
+  ].filter(({ risk = "" }) => !chosen.includes(risk));
   // After a deployment of single services, the others may not match these files.
   const packed = input.stack.isPartial ? undefined : collectFiles(context, open, input);
   return {
@@ -156,18 +160,26 @@ export async function storeWithRollback(
   stack: string,
   revision: number,
 ): Promise<RevisionHooks> {
-  const { variables, versions } = await findStoredProject(context.client, stack);
-  const savedAt = versions.find((it) => it.revision === revision)?.savedAt;
+  const project = await findStoredProject(context.client, stack);
+  const savedAt = project.versions.find((it) => it.revision === revision)?.savedAt;
   if (savedAt === undefined) return {};
-  const later = variables.filter(({ updatedAt }) => toMs(updatedAt) > toMs(savedAt));
-  if (later.length > 0) {
-    const names = toPrintable(nameSome([...new Set(later.map(({ name }) => name))]));
-    context.tell(
-      `Note: the stored variables are not rolled back, so the next deployment uses the newer ${names}; to change that, run 'swarmctl stack env set'\n`,
-    );
-  }
+  tellNewerVariables(context, project, toMs(savedAt));
   const { data, version } = await context.client.call("RevealProject", { stack, revision });
   return { onRevision: (next) => saveFiles(context, stack, next, { data, limit: version?.limit }) };
+}
+
+/** For a rollback to a version that was deployed at `sinceMs`. */
+export function tellNewerVariables(
+  { tell }: CommandContext,
+  { variables }: GetProjectResponse,
+  sinceMs: number,
+): void {
+  const later = variables.filter(({ updatedAt }) => toMs(updatedAt) > sinceMs);
+  if (later.length === 0) return;
+  const names = toPrintable(nameSome([...new Set(later.map(({ name }) => name))]));
+  tell(
+    `Note: the stored variables are not rolled back, so the next deployment uses the newer ${names}; to change that, run 'swarmctl stack env set'\n`,
+  );
 }
 
 /** The data in the volumes that stay may be unusable without its passwords. */

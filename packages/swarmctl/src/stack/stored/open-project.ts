@@ -148,7 +148,7 @@ async function chooseSource<Flags extends SourceFlags>(
     throw new CliError("failed", {
       what: `cannot use the stored files of stack ${name}`,
       why: describeOutdated(revision),
-      remedy: `deploy from the project's directory, or add --revision ${revision} to go back to them`,
+      remedy: `deploy from the project's directory, or add --revision ${revision} to undo the later deployments`,
     });
   if (flags.quiet !== true)
     context.tell(`Stored files of revision ${revision}, by ${toPrintable(author)}\n`);

@@ -43,13 +43,16 @@ export async function listVariables(
   return (await request.catch(unsupported)).variables;
 }
 
-/** A variable changes where it is stored. `file` is needed if several env files have one of that name. */
+/**
+ * A variable changes where it is stored. `file` is needed if several env files have one of that name. Returns the names
+ * that were stored before.
+ */
 export async function setVariables(
   client: ControlClient,
   stack: string,
   values: ReadonlyMap<string, string>,
   file?: string,
-): Promise<void> {
+): Promise<readonly string[]> {
   const stored = await listVariables(client, stack);
   const isDotEnvUsed = stored.some((it) => it.file === dotEnv);
   const fresh =
@@ -59,6 +62,7 @@ export async function setVariables(
     return (homes.length > 0 ? homes : fresh).map((home) => ({ name, value, file: home }));
   });
   await client.call("UpdateVariables", { stack, variables });
+  return stored.flatMap(({ isRemoved, name }) => (isRemoved ? [] : name));
 }
 
 /** Throws CliError, with nothing changed, if a name is unknown. */
