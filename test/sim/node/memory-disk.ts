@@ -19,6 +19,7 @@ export interface MemoryHost {
   readonly listeners: readonly Listener[];
   /** While set, a copy of a directory fails with this text. */
   readonly copyError: string;
+  readonly lacksRsync: boolean;
 }
 
 const capacity = { bsize: 4096, blocks: 2 ** 25, files: 2 ** 20 };
@@ -26,13 +27,19 @@ const capacity = { bsize: 4096, blocks: 2 ** 25, files: 2 ** 20 };
 export function createMemoryDisk(files: MemoryFiles, host: MemoryHost): Disk {
   const { clock, hostname } = host;
   const copier = createCopier(files);
+  const finder = createFinder(files);
+  const withRsync = <T>(run: () => Promise<T>): Promise<T> =>
+    host.lacksRsync ? Promise.reject(new Error("rsync is not installed")) : run();
   let randomCount = 0;
   return {
-    ...createFinder(files),
+    ...finder,
     ...createArchiver(files, () => host.moved),
     ...copier,
     copy: (from, to, signal) =>
-      host.copyError ? Promise.reject(new Error(host.copyError)) : copier.copy(from, to, signal),
+      host.copyError
+        ? Promise.reject(new Error(host.copyError))
+        : withRsync(() => copier.copy(from, to, signal)),
+    measure: (...parts) => withRsync(() => finder.measure(...parts)),
     hostname: () => hostname,
     now: () => clock.now(),
     sleep: (durationMs) => new Promise((wake) => clock.setTimer(clock.now() + durationMs, wake)),

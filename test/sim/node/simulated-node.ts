@@ -78,6 +78,7 @@ export class SimulatedNode implements MemoryHost {
   readonly guarded = new Set<string>();
   moved = "";
   copyError = "";
+  lacksRsync = false;
   staleTaskIds: readonly string[] = [];
   listeners: MemoryHost["listeners"] = [];
   readonly #files: MemoryFiles;

@@ -93,6 +93,7 @@ test.each([true, false])(
 test.each([
   [{ isFull: true }, /lacks about \d+ B.*is unchanged/s],
   [{ isReadOnly: true }, /is read-only.*is unchanged/s],
+  [{ lacksRsync: true }, /rsync is not installed.*is unchanged/s],
 ])("a restore onto a disk with %j is refused before the service stops", async (fault, error) => {
   const hosts = await start([], {}, []);
   const disk = new Share();
@@ -102,7 +103,7 @@ test.each([
   await hosts.deploy(["/mnt/x:/x"], live);
   await hosts.backUp();
   hosts.fill(["/mnt/x"], "later");
-  Object.assign(disk, fault);
+  Object.assign("lacksRsync" in fault ? hosts.host : disk, fault);
   const ids = hosts.tasks.map(({ id }) => id);
   expect(await hosts.fail("backup restore shop_app")).toMatch(error);
   expect(hosts.tasks.map(({ id }) => id)).toEqual(ids);

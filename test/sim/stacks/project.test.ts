@@ -378,7 +378,33 @@ test("start fails if a service keeps crashing", async () => {
   await project.type("stop");
   expect(await project.type("start --timeout 5m", 7)).toContain("keeps crashing");
   project.advance(30_000);
-  expect(await project.type("start")).toContain("shop_web is not stopped, but no task is serving");
+  expect(await project.type("start --timeout 5m", 7)).toContain("shop_web");
+});
+
+test("start names the command that runs a job", async () => {
+  const project = await deployed({ seed: everyKind.seed });
+  expect(await project.type("start seed", 2)).toContain("swarmctl job run shop_seed");
+});
+
+test("ps says that an update is held, and stop names the ways to end it", async () => {
+  const web = { image: "web:1", ...labeled({ "swarmkit.ts.update-canary": "1" }, { replicas: 2 }) };
+  const project = await deployed({ web });
+  await project.type("restart");
+  expect(await project.type("ps")).toMatch(/Note: the update of web .*canar/);
+  expect(await project.type("stop", 1)).toMatch(/Fix: .*'swarmctl service promote shop_web'/s);
+});
+
+test("start and restart are refused while a failed restore keeps a service stopped", async () => {
+  const hosts = new DatabaseHosts();
+  addLeader(hosts.swarm);
+  await hosts.enableBackups();
+  hosts.fill(["/srv/x"], "saved");
+  await hosts.deploy(["/srv/x:/x"], { "backup-method": "live", "protect-data": "true" });
+  await hosts.backUp();
+  hosts.host.copyError = "input/output error";
+  expect(await hosts.fail("backup restore shop_app")).toContain("stays stopped");
+  for (const verb of ["start", "restart"])
+    expect(await hosts.fail(`${verb} -p shop`)).toContain("'swarmctl backup restore shop_app'");
 });
 
 test.each([

@@ -87,6 +87,14 @@ test("a rollback of one service names the variables that it leaves behind", asyn
   expect(await world.ctl("rollback -p shop web")).toContain("uses the newer KEY");
 });
 
+test("a deployment says which values from the shell outlast it", async () => {
+  const world = await ProjectWorld.start();
+  const note = "stores KEY from your shell";
+  expect(await world.ctl(deploy, sources[".env"].having("a"))).not.toContain(note);
+  expect(await world.ctl(deploy, sources["the shell"].having("b"))).toContain(note);
+  expect(await world.ctl(deploy, sources["the shell"].having("b"))).not.toContain(note);
+});
+
 test("a checkout without a secret's file learns how to do without it", async () => {
   const world = await ProjectWorld.start();
   const files = { "compose.yaml": withSecret({ file: "key" }) };

@@ -20,6 +20,8 @@ export interface VariableUse {
   readonly supplied: readonly Pick<ProjectVariable, "file" | "name" | "value">[];
   /** The names of the shell's variables that choose what is released, such as a commit's tag. */
   readonly versions: readonly string[];
+  /** The names of the shell's other variables that services use. */
+  readonly fromShell: readonly string[];
   /** From the swarm, including the removed ones that the files have asked for. */
   readonly taken: readonly ProjectVariable[];
   /** The deployers' variables that name an image. */
@@ -74,7 +76,8 @@ export class StoredVariables implements StoredEnvFiles {
     const versions = [...this.#shellKeys].flatMap(([name, keys]) =>
       commitNames.test(name) || isVersion(keys) ? name : [],
     );
-    return { supplied, versions, taken, inImages, envFiles: [...this.#envFiles] };
+    const fromShell = [...this.#shellKeys.keys()].filter((name) => !versions.includes(name));
+    return { supplied, versions, fromShell, taken, inImages, envFiles: [...this.#envFiles] };
   }
 
   /** Returns the project's variables: the checkout's, and then the stored ones. */

@@ -1,8 +1,13 @@
 // What `stop`, `start` and `restart` share: they check every change before the first, and follow `depends_on`.
 
+import { findRecord } from "@swarmkit/proto/records";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isJob, isStopped } from "@swarmkit/spec";
+import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { dependenciesOf } from "@swarmkit/spec/stack";
-import { wireTexts } from "@swarmkit/spec/text";
+import { formatRestoreCommand, wireTexts } from "@swarmkit/spec/text";
+import { CliError, usageError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { serviceName } from "../../format/names.ts";
@@ -64,6 +69,41 @@ async function review(
   throwFirstError(findings.filter((it) => !needsConsent(it)));
   const losses = await findUnkeptVolumes(context, services);
   return await confirmRisks(context, [...losses, ...findings.filter(needsConsent)]);
+}
+
+/** Leaves out the jobs. Throws CliError if the user has named one, or if there is nothing else. */
+export function withoutJobs(
+  verb: string,
+  services: readonly Service[],
+  isNamed: boolean,
+): readonly Service[] {
+  const { jobs: [job] = [], others = [] } = Object.groupBy(services, ({ spec }) =>
+    isJob(spec) || (isCronJob(spec) && !isStopped(spec)) ? "jobs" : "others",
+  );
+  if (job === undefined || (!isNamed && others.length > 0)) return others;
+  const name = serviceName(job);
+  const remedy = `to run it now, use 'swarmctl job run ${name}'`;
+  throw usageError(`cannot ${verb} ${name}`, "it is a job", remedy);
+}
+
+/** Throws CliError if a restore keeps one of the services from running, whatever its spec says. */
+export async function checkNotRestoring(
+  { client }: CommandContext,
+  verb: string,
+  services: readonly Service[],
+): Promise<void> {
+  for (const service of services) {
+    const name = serviceName(service);
+    const restore = (await findRecord(client, restoreRecords, name))?.record;
+    if (restore?.serviceId !== service.id || !restore.isIncomplete) continue;
+    throw new CliError("failed", {
+      what: `cannot ${verb} ${name}`,
+      why: "its restore is incomplete",
+      remedy: isRestoreActive(restore)
+        ? "wait for the restore to finish"
+        : `run '${formatRestoreCommand(name, restore)}' to finish it; 'swarmctl backup status' has the cause`,
+    });
+  }
 }
 
 /** Groups the services so that each comes after those that it depends on. A cycle is one group. */

@@ -192,6 +192,26 @@ test.each<[string, RunOptions, object]>([
   expect(bodies[0]).toMatchObject({ Cmd: ["id"], ...expected });
 });
 
+const writer = { args: ["serve"], mounts: [{ type: "VOLUME", source: "data", target: "/data" }] };
+const job = { replicated: undefined, replicatedJob: {} };
+
+test.each([
+  [{ args: ["serve"] }, {}, ["serve"]],
+  [writer, job, ["serve"]],
+  [writer, {}, "a second copy"],
+  [{}, job, "swarmctl job run shop_web"],
+])("run without a command, for %j of %j, gives %j", async (container, mode, expected) => {
+  const services = [member("web", { task: { container }, ...mode })];
+  const { calls, stderr } = await runSwarmctl("run --rm web", {
+    files,
+    handlers: fakeCluster({ services }),
+  });
+  const request = calls.find(({ method }) => method === "RunOneOff")?.request;
+  if (typeof expected === "string")
+    expect([request, stderr]).toEqual([undefined, expect.stringContaining(expected)]);
+  else expect(request).toMatchObject({ process: { args: expected } });
+});
+
 describe("a command of Compose that swarmctl lacks", () => {
   const habits = [
     ...["up", "up -d", "up --build", "up web", "up db", "up web host-1", "up --dry-run"],

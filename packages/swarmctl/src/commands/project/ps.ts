@@ -1,5 +1,12 @@
-import { formatFlags, type ListFlags, writeList } from "../../cli/print/output-flags.ts";
+import { isUpdatePaused } from "@swarmkit/spec";
+import {
+  formatFlags,
+  type ListFlags,
+  showsTable,
+  writeList,
+} from "../../cli/print/output-flags.ts";
 import { serviceName } from "../../format/names.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { listProjectRows, toProjectTable } from "../../format/project-table.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
@@ -40,5 +47,9 @@ export const projectPs: AnyCommand = defineCommand<Flags>({
       objects: rows.flatMap(({ task }) => task ?? []),
       makeTable: () => toProjectTable(rows, { nameOf, nodes, nowMs }),
     });
+    for (const service of showsTable(flags) ? services.filter(isUpdatePaused) : [])
+      context.tell(
+        `Note: ${toPrintable(`the update of ${nameOf(service)} waits: ${service.updateStatus?.message}`)}\n`,
+      );
   },
 });

@@ -1,16 +1,18 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isStopped, isUpdatePaused, toStarted } from "@swarmkit/spec";
-import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
-import { CliError, usageError } from "../../base/errors.ts";
+import { isStopped, isUpdatePaused, toStarted } from "@swarmkit/spec";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
+import { CliError } from "../../base/errors.ts";
 import { serviceName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { forceUpdate } from "../../operations/service/change-spec.ts";
 import { findChanged, servicesArgument } from "./find-services.ts";
 import {
   applyTransition,
+  checkNotRestoring,
   inDependencyOrder,
   type LifecycleFlags,
   lifecycleFlags,
+  withoutJobs,
 } from "./lifecycle.ts";
 
 export const projectRestart: AnyCommand = defineCommand<LifecycleFlags>({
@@ -20,14 +22,8 @@ export const projectRestart: AnyCommand = defineCommand<LifecycleFlags>({
   flags: lifecycleFlags,
   async run(context, { more, flags }) {
     const { services } = await findChanged(context, flags, more);
-    const { jobs: [job] = [], others = [] } = Object.groupBy(services, ({ spec }) =>
-      isJob(spec) || (isCronJob(spec) && !isStopped(spec)) ? "jobs" : "others",
-    );
-    if (job !== undefined && (more.length > 0 || others.length === 0)) {
-      const name = serviceName(job);
-      const remedy = `to run it now, use 'swarmctl job run ${name}'`;
-      throw usageError(`cannot restart ${name}`, "it is a job", remedy);
-    }
+    const others = withoutJobs("restart", services, more.length > 0);
+    await checkNotRestoring(context, "restart", others);
     for (const service of others) checkNotPaused(service);
     const groups = inDependencyOrder(others);
     await applyTransition(context, flags, { verb: "Restarting", groups, change: toRestarted });

@@ -1,3 +1,7 @@
+import type { Service } from "@swarmkit/proto/types";
+import { isJob } from "@swarmkit/spec";
+import { listWritableMounts } from "@swarmkit/spec/backups";
+import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
 import { usageError } from "../../base/errors.ts";
 import { serviceName } from "../../format/names.ts";
 import {
@@ -44,8 +48,26 @@ export const projectRun: AnyCommand = defineCommand<Flags>({
     if (flags.quiet !== true) tellSwarm(context, `Service ${serviceName(service)}`);
     await serviceRun.run(context, {
       names: [serviceName(service)],
-      more,
+      more: more.length > 0 || "entrypoint" in flags ? more : findOwnCommand(service),
       flags: { ...flags, ...chooseAttachment(context, flags) },
     });
   },
 });
+
+/** Throws CliError unless the service has a command that can run beside its tasks. */
+function findOwnCommand(service: Service): readonly string[] {
+  const spec = (isUpdateHeld(service) ? service.previousSpec : undefined) ?? service.spec;
+  const args = spec.task.container?.args ?? [];
+  const hasRuns = isJob(spec) || isCronJob(spec);
+  const isWriter = !hasRuns && listWritableMounts(spec).length > 0;
+  if (args.length > 0 && !isWriter) return args;
+  throw usageError(
+    "the command is missing",
+    isWriter
+      ? "a second copy of the service's own program would write to its data"
+      : "the service has no 'command' of its own",
+    hasRuns
+      ? `to run the job, use 'swarmctl job run ${serviceName(service)}'`
+      : `add one, as in 'swarmctl run ${toKey(service)} sh'`,
+  );
+}

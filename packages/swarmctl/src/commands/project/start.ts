@@ -6,12 +6,15 @@ import { dependenciesOf } from "@swarmkit/spec/stack";
 import { serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { StackWait } from "../../stack/apply/stack-wait.ts";
 import { findChanged, servicesArgument } from "./find-services.ts";
 import {
   applyTransition,
+  checkNotRestoring,
   inDependencyOrder,
   type LifecycleFlags,
   lifecycleFlags,
+  withoutJobs,
 } from "./lifecycle.ts";
 
 export const projectStart: AnyCommand = defineCommand<LifecycleFlags>({
@@ -21,27 +24,40 @@ export const projectStart: AnyCommand = defineCommand<LifecycleFlags>({
   flags: lifecycleFlags,
   async run(context, { more, flags }) {
     const { all, services } = await findChanged(context, flags, more);
+    // A cron job that is not stopped has been started, so a script can repeat the command.
+    if (more.length > 0)
+      withoutJobs(
+        "start",
+        services.filter(({ spec }) => isJob(spec)),
+        true,
+      );
     const needed = new Set(services);
     for (const { spec } of needed)
       for (const other of all) if (dependenciesOf(spec).has(serviceName(other))) needed.add(other);
+    await checkNotRestoring(context, "start", [...needed]);
     const groups = inDependencyOrder([...needed].filter(({ spec }) => isStopped(spec)));
     if (groups.length === 0 && flags.quiet !== true) context.write("No service is stopped\n");
     await applyTransition(context, flags, { verb: "Starting", groups, change: toStarted });
-    for (const service of needed) await warnIfDown(context, service);
+    if (flags.detach !== true) await awaitOthers(context, [...needed], flags.quiet === true);
   },
 });
 
-/** Between its crashes, a failed version can look as if it were running. */
-async function warnIfDown({ client, tell }: CommandContext, service: Service): Promise<void> {
-  const { id, spec } = service;
-  if (isStopped(spec) || isJob(spec) || isCronJob(spec)) return;
-  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [id] } });
-  if (
-    hasSurvivor(isUpdatePaused(service) ? service : { ...service, updateStatus: undefined }, tasks)
-  )
-    return;
-  const name = serviceName(service);
-  tell(
-    `Warning: ${name} is not stopped, but no task is serving; run 'swarmctl service ps ${name}'\n`,
-  );
+/** Success means that the services run, including those that were not stopped. */
+async function awaitOthers(
+  context: CommandContext,
+  services: readonly Service[],
+  isQuiet: boolean,
+): Promise<void> {
+  const wait = new StackWait(context, isQuiet, context.timeoutMs);
+  const names = new Set<string>();
+  for (const service of services) {
+    const { id, spec } = service;
+    if (isStopped(spec) || isJob(spec) || isCronJob(spec)) continue;
+    const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds: [id] } });
+    // The version before a paused update may still be serving.
+    if (isUpdatePaused(service) && hasSurvivor(service, tasks)) continue;
+    wait.addUnchanged(service, tasks);
+    names.add(serviceName(service));
+  }
+  await wait.until(names, () => false);
 }

@@ -241,7 +241,7 @@ function checkRsync(facts: HostFacts): readonly Finding[] {
       subject: "volumes",
       weight: "limits",
       what: "rsync is not installed",
-      why: "moving a volume to or from this node requires it, and so does --backup-method pause",
+      why: "moving a volume to or from this node requires it, and so do --backup-method pause and the restore of a directory",
       remedy: installPackages(facts, ["rsync"]),
     },
   ];

@@ -68,6 +68,7 @@ export async function planProject<Prepared extends Planned>(
     ...checked.findings.filter(needsConsent),
     ...(await findOvertaken(context, open, input, plan)),
   ].filter(({ risk = "" }) => !chosen.includes(risk));
+  if (open.flags.quiet !== true && !stored) tellShellValues(context, open);
   // After a deployment of single services, the others may not match these files.
   const packed = input.stack.isPartial ? undefined : collectFiles(context, open, input);
   return {
@@ -75,6 +76,19 @@ export async function planProject<Prepared extends Planned>(
     risks: [...risks.filter(({ risk }) => !own.some((it) => it.risk === risk)), ...own],
     project: { ...unkept, supplied, chosen, files: packed },
   };
+}
+
+/** With Compose, a value in front of a command is gone after it. */
+function tellShellValues({ tell }: CommandContext, { files, variables }: OpenProject): void {
+  const { fromShell, supplied } = files.loaded.variables;
+  const names = supplied
+    .filter(({ file, name }) => file === "" && fromShell.includes(name))
+    .filter((it) => !variables.some((old) => keyOf(old) === keyOf(it) && old.value === it.value))
+    .map(({ name }) => name);
+  if (names.length > 0)
+    tell(
+      `Note: this deployment stores ${toPrintable(nameSome(names))} from your shell for later ones; to undo that, use 'swarmctl stack env rm' or 'set'\n`,
+    );
 }
 
 function collectFiles(

@@ -7,7 +7,7 @@ import { isStopped, isUpdatePaused, isUpdateUnderWay, toStarted } from "@swarmki
 import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import type { CredentialReach } from "@swarmkit/spec/pods";
-import { hasProvedItself, isUpdateHeld } from "@swarmkit/spec/releases";
+import { hasCanaries, hasProvedItself, isUpdateHeld } from "@swarmkit/spec/releases";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
@@ -67,9 +67,12 @@ export function checkStop(service: Service, spec: ServiceSpec): Refusal | undefi
   if (!isStopped(spec) || isStopped(service.spec)) return undefined;
   if (!isUpdateUnderWay(service) && !isUpdateHeld(service)) return undefined;
   const { name } = spec.annotations;
+  const finish = hasCanaries(service)
+    ? `run 'swarmctl service promote ${name}'`
+    : "finish the update";
   return refuse(
     "failed-precondition",
-    `service ${name} cannot be stopped during its update; finish the update first, or run 'swarmctl service rollback ${name}'`,
+    `service ${name} cannot be stopped during its update; first ${finish}, or run 'swarmctl service rollback ${name}'`,
   );
 }
 

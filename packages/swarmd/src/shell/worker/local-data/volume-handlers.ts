@@ -174,6 +174,8 @@ export const handlers: Handlers = {
     const source = readRequestName(name) ?? query.like;
     const path = source && (await volumes.resolvePath(source, signal));
     const { staging, directory } = await volumes.stage(name, "job", signal);
+    // Fails without rsync, which the swap of a path would miss only after the service has stopped.
+    if (readRequestName(name) !== undefined) await volumes.disk.measure(directory, signal);
     if (query.tree !== undefined) return (await unpackTree(directory, request)) ?? { staging };
     if (query.archive) await volumes.disk.unpack(directory, body, signal);
     // The program that loads a dump needs the access that the user has given it to its directory.
