@@ -18,6 +18,7 @@ test("a transfer has a percentage only while its total is plausible", () => {
     "1 KiB",
     "25%, 1 KiB of 4 KiB",
   ]);
+  expect(formatTransfer(0, 4096)).toBe("4 KiB in total");
 });
 
 test("a table has short digests on a terminal, however wide", () => {

@@ -23,6 +23,8 @@ export function withDetails(text: string, elapsedMs: number, detail = ""): strin
 /** Formats `25%, 10 MiB of 40 MiB`. A total that is unknown (0) or has proved too low is omitted. */
 export function formatTransfer(bytes: number, totalBytes: number, qualifier = ""): string {
   if (totalBytes <= 0 || bytes > totalBytes) return formatBytes(bytes);
+  // Some transfers count only when they are complete, and a standing 0% looks like a hang.
+  if (bytes === 0) return `${qualifier}${formatBytes(totalBytes)} in total`;
   const percent = Math.floor((bytes / totalBytes) * 100);
   return `${percent}%, ${formatBytes(bytes)} of ${qualifier}${formatBytes(totalBytes)}`;
 }
