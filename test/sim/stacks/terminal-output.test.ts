@@ -263,6 +263,9 @@ test("Ctrl-C during the wait is no success", async () => {
       return { ...super.extendHandlers(handlers), watch };
     }
   }
-  const line = lastLine(await show(new Interrupted(), pulled));
-  expect(line).toMatch(/^! Deployment of shop was interrupted/);
+  const shop = new Interrupted();
+  expect(lastLine(await show(shop, pulled))).toMatch(/^! Deployment of shop was interrupted/);
+  expect((await show(shop, "image: shop:2")).text).toContain(
+    "update of service shop_web continues",
+  );
 });

@@ -165,7 +165,8 @@ export class StackWait {
       for (const added of this.#added.values()) this.#watch.add(added);
       return await this.#watch.until(names);
     } catch (error) {
-      throw explainInterruptedWait(error, [...names][0] ?? "");
+      const [name = ""] = [...names.intersection(this.#written), ...names];
+      throw explainInterruptedWait(error, name);
     }
   }
 }
