@@ -32,10 +32,11 @@ import { logInWithToken } from "../../../packages/swarmd/src/core/users/login.ts
 import { addLoginRule } from "../../../packages/swarmd/src/core/users/login-rules.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
 import { unwrap } from "../../../packages/swarmd/src/shell/base/refusal-error.ts";
+import { hashOf } from "../../../packages/swarmd/src/shell/identity/join/hash.ts";
 import { aCluster, testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
 import { ControlCaller } from "../../../packages/swarmd/src/testing/control-caller.ts";
 
-const hash = (text: string) => createHash("sha256").update(text).digest("hex");
+const digest = (text: string) => createHash("sha256").update(text).digest("hex");
 export const newKey = () => randomBytes(32).toString("hex");
 const newPem = () => Buffer.from(newKey());
 export const newRotation = () => ({
@@ -92,7 +93,7 @@ export class Swarm extends ControlCaller {
   serve(handler: Handler, request: object, keyId?: string) {
     const principal = this.who(keyId);
     if (principal.kind === "guest") throw new RpcError("PERMISSION_DENIED", principal.reason);
-    const context = { ...this.context, hash, principal, randomBytes, wallNow: testEpoch };
+    const context = { ...this.context, hash: hashOf, principal, randomBytes, wallNow: testEpoch };
     const result = this.write((tx) =>
       handler(request as never, tx, context as never, provenanceOf(tx, principal)),
     );
@@ -135,7 +136,7 @@ export class Swarm extends ControlCaller {
     const nonce = `swarmkit:${this.cluster.id}:${keyId}`;
     const person = { sub, email: `${sub}@example.test`, email_verified: true, groups: [group] };
     const claims = { iss: issuer, aud: "c", iat: testEpoch / 1000, nonce, ...person, ...more };
-    this.serve(logInWithToken, { claims, keyId, rule: "", digest: hash });
+    this.serve(logInWithToken, { claims, keyId, rule: "", digest });
     return keyId;
   }
 

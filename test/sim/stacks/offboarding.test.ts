@@ -173,6 +173,22 @@ test("secrets from the time when the old CA was valid do not count", async () =>
   expect((await swarm.ctl("eve -y")).stdout).toMatch(/unlock-key-file.*Removed eve/s);
 });
 
+test.each(["before", "during"])(
+  "the plan shows what a temporary location repeats, if the CA is replaced %s the run",
+  async (when) => {
+    const { swarm } = aTeam();
+    swarm.add("node", aNode({ id: "n1", status: { state: "DOWN" } }));
+    await swarm.ctl("eve -y");
+    swarm.enableBackups("b");
+    swarm.change((tx) => tx.remove("node", "n1"));
+    if (when === "before") swarm.settle();
+    const { stderr, stdout } = await swarm.ctl("eve -y");
+    expect(stdout).toMatch(/swarm +Save.*temporary.*\n +swarm +Rotate both.*\n +swarm +Rotate the/);
+    expect(stderr).toMatch(/Done: Save.*Done: Rotate both.*Done: Rotate the root/s);
+    expect([swarm.rotations, repository.findKit(swarm.view).ok]).toEqual([2, false]);
+  },
+);
+
 test("the plan names the administrators and the loans that stay", async () => {
   const { eve, swarm } = aTeam();
   swarm.addUser("carl", undefined, { role: "viewer" });
@@ -289,6 +305,16 @@ test("a removal that is left or abandoned says that backups are disabled", async
   expect((await swarm.ctl("eve --forget")).stderr).toContain("backups stay disabled");
 });
 
+test("--forget says that it ends the guard on the old repository", async () => {
+  const { swarm } = aTeam();
+  swarm.addUser("vic", undefined, { role: "viewer" });
+  await swarm.ctl("eve -y");
+  swarm.enableBackups("b");
+  for (const name of ["eve", "vic"]) await swarm.ctl(`${name} -y`);
+  expect((await swarm.ctl("eve --forget")).stderr).toMatch(/backup enable' no longer.* eve /);
+  expect(await swarm.ctl("vic --forget")).toMatchObject({ exitCode: 0, stderr: "" });
+});
+
 test("a deployer's removal rotates nothing, but an administrator of the same name starts over", async () => {
   const swarm = new Swarm();
   const before = swarm.secrets;
@@ -323,6 +349,7 @@ test("the unlock key and an external CA are left to the user", async () => {
   swarm.changeCluster({ spec, unlockKeys }, { caKey: new Uint8Array() });
   const run = await swarm.ctl("eve -y");
   expect(run.stdout).toMatch(/old-unlock-key.*unlock-key --rotate.*your external CA/s);
+  expect(run.stdout).toMatch(/old-unlock-key-([\da-f]{8})\.txt.*new-unlock-key-\1\.txt/s);
   expect([run.exitCode, swarm.rotations, swarm.cluster.unlockKeys]).toEqual([1, 0, unlockKeys]);
   swarm.changeCluster({ unlockKeys: [toManagerKey(randomBytes(32))] });
   expect(await swarm.ctl("eve -y")).toMatchObject({ exitCode: 0 });

@@ -15,6 +15,7 @@ import { decodeText } from "../../base/parse/decode-text.ts";
 import { each, list, textFlag, toggle } from "../../cli/flags/flag-records.ts";
 import { type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { formatOffboardingPlan, formatUsersPart } from "../../format/offboarding.ts";
+import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import {
@@ -48,7 +49,9 @@ export const userOffboard: AnyCommand = defineCommand<Flags>({
       "file for the old backups' recovery kit (default old-recovery-kit-ID.txt)",
     ),
     dryRun: toggle("show the plan without changing anything"),
-    forget: toggle("only end the removal where it is, and allow the person's logins again"),
+    forget: toggle(
+      "only end the removal where it is, and allow the person's logins and the old backup location again",
+    ),
     ...yesFlag,
   },
   async run(context, { flags, names: [name] }) {
@@ -97,6 +100,10 @@ async function forgetRemoval(context: CommandContext, name: string): Promise<voi
       remedy: "omit --forget to remove the person",
     });
   context.write(`${name}\n`);
+  if (record.passwordCount > 0 || record.repositoryId !== "")
+    context.tell(
+      `Warning: 'swarmctl backup enable' no longer checks whether ${toPrintable(name)} could read a repository. Unless you trust this person again, never reuse an old location or password\n`,
+    );
   if (record.hadBackups && !(await findRecord(context.client, repositoryRecords, currentKey)))
     context.tell(
       "Warning: backups stay disabled until you run 'swarmctl backup enable LOCATION'\n",

@@ -66,20 +66,29 @@ export function listSteps(
   const from = (phase: OffboardingRecord["phase"], find: () => Progress): Progress =>
     phases.indexOf(record.phase) < phases.indexOf(phase) ? at("waiting") : find();
   const hasBackups = record.hadBackups || savesBackups(view);
+  const isTemporary = hasTemporaryBackups(view, record);
+  // A step that will be repeated is not done, but the current rotation must end first.
+  const unlessRepeated = (it: Progress): Progress =>
+    isTemporary && it.state === "done" ? at("waiting") : it;
+  const stop = isTemporary
+    ? "retire the temporary backup location, which was enabled while the old CA was valid"
+    : `stop the backups that ${record.name} could read`;
   const [web] = view.find("service", { by: "name", name: webName });
   const rows: readonly (false | OffboardingStep)[] = [
     hasBackups &&
       step(
         "stop-backups",
-        `Save the recovery kit, and stop the backups that ${record.name} could read`,
-        from("revoked", () => checkOldBackups(view, person)),
+        `Save the recovery kit, and ${stop}`,
+        from("revoked", () => unlessRepeated(checkOldBackups(view, person))),
       ),
-    step("join-tokens", "Rotate both join tokens", checkJoinTokens(view, person)),
+    step("join-tokens", "Rotate both join tokens", unlessRepeated(checkJoinTokens(view, person))),
     !hasExternalCa(cluster) &&
       step(
         "root-ca",
         "Rotate the root CA",
-        from("rotating", () => checkRoot(view, findRootState(cluster, record, hash), record)),
+        from("rotating", () =>
+          unlessRepeated(checkRoot(view, findRootState(cluster, record, hash), record)),
+        ),
       ),
     cluster.spec.encryptionConfig.autoLockManagers &&
       step(
@@ -102,6 +111,11 @@ export function listSteps(
       ),
   ];
   return [...first, ...rows.filter((it) => it !== false)];
+}
+
+/** The old CA's key gives access to their password, so the removal starts over once that CA has been replaced. */
+function hasTemporaryBackups(view: ReadView, { phase }: OffboardingRecord): boolean {
+  return phase === "rotating" && savesBackups(view);
 }
 
 function step(kind: string, summary: string, progress: Progress): OffboardingStep {
@@ -167,8 +181,7 @@ function replaceReceivers(view: ReadView, person: Person): readonly OffboardingS
 }
 
 function awaitsReceiver(view: ReadView, { issued, record }: Person): boolean {
-  const willStop =
-    (record.phase === "revoking" || record.phase === "revoked") && savesBackups(view);
+  const willStop = record.phase !== "rotated" && savesBackups(view);
   return record.wasAdmin && record.hadReceivers && willStop && !hasReceiver(view, issued);
 }
 
@@ -238,7 +251,7 @@ function checkUnlockKey(
 
 /** The files of an earlier removal may still be there. `id` identifies what is being replaced. */
 function nameFile(stem: string, id: string): string {
-  return `${stem}${id && `-${id.replace(/\W/g, "").slice(0, 8)}`}.txt`;
+  return `${stem}${id && `-${id.replace(/^sha256:|\W/g, "").slice(0, 8)}`}.txt`;
 }
 
 function checkWeb(view: ReadView, { rootCa }: Cluster, serviceId: string): Progress {
