@@ -30,6 +30,7 @@ export {
   mayBeOn,
   namesOneHost,
   parseLoan,
+  readConstraints,
   readLoan,
   toLoanClaim,
 } from "./loans.ts";

@@ -1,4 +1,4 @@
-import { listLoans, parseLoan, toLoanClaim } from "@swarmkit/spec/loans";
+import { formatLoan, listLoans, parseLoan, toLoanClaim } from "@swarmkit/spec/loans";
 import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
@@ -67,16 +67,26 @@ test.each([
   expect(harness.get("service", "service-1").spec.task.placement.constraints).toEqual(rewritten);
 });
 
-test("a lost host's loans end, and its successor's directory stays protected", () => {
+test.each([
+  ["old", "new"],
+  ["node.hostname==old", "new"],
+  ["node.role==manager,Node.Hostname == OLD", "new"],
+  ["node.id==lost", "new"],
+  ["node.id==lost", "old"],
+])("a lost host's loans on %s end, and the directory on %s stays protected", (nodes, hostname) => {
   const harness = new ComponentHarness([]);
-  harness.create("node", aNode({ id: "successor", description: { hostname: "new" } }));
-  for (const name of ["mount/old:/srv/data", "device/old:/dev/sdb", "mount/@all:/srv/all"]) {
+  harness.create("node", aNode({ id: "successor", description: { hostname } }));
+  const others = ["mount/@all:/srv/all", "mount/node.hostname==older:/srv/b"];
+  for (const name of [`mount/${nodes}:/srv/data`, `device/${nodes}:/dev/sdb`, ...others]) {
     const claim = toLoanClaim({ ...parseLoan(name).value, stack: "shop", nodeId: "" });
     harness.batch((it) => it.update((tx) => putRecord(tx, claimRecords, claimKey(claim), claim)));
   }
-  expect(recover(harness).join()).toMatch(/lend shop mount\/new:\/srv\/data'.*device\/new:/);
-  expect(listLoans(harness.view)).toMatchObject([
-    { nodes: "@all", isEnded: false },
-    { nodes: "new", nodeId: "successor", source: "/srv/data", isEnded: true },
+  expect(recover(harness).join()).toMatch(
+    new RegExp(`lend shop mount/${hostname}:/srv/data'.*device/${hostname}:`),
+  );
+  const loans = listLoans(harness.view);
+  expect(loans.filter((it) => !it.isEnded).map(formatLoan)).toEqual(others);
+  expect(loans.filter((it) => it.isEnded)).toMatchObject([
+    { nodes: hostname, nodeId: "successor", source: "/srv/data" },
   ]);
 });

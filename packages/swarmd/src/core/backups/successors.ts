@@ -16,7 +16,9 @@ import {
   admitsLinks,
   formatLendCommand,
   formatLoan,
+  type Loan,
   listLoans,
+  readConstraints,
   toLoanClaim,
 } from "@swarmkit/spec/loans";
 import { claimKey, claimRecords, type RecordKind } from "@swarmkit/spec/records";
@@ -116,9 +118,8 @@ function passOn<T extends HostName>(
  * may have the stack's links, against which an ended loan still protects.
  */
 function endLoans(store: Batch, former: FormerNode, node: Node): readonly string[] {
-  if (hostOf(node) === former.hostname) return [];
   return listLoans(store)
-    .filter(({ nodeId, nodes }) => nodeId === former.id || nodes === former.hostname)
+    .filter((loan) => endsWithHost(loan, former, node))
     .flatMap((loan) => {
       const next = { ...loan, nodes: hostOf(node), nodeId: node.id, isEnded: true };
       const claim = toLoanClaim(next);
@@ -130,6 +131,19 @@ function endLoans(store: Batch, former: FormerNode, node: Node): readonly string
       if (loan.isEnded) return [];
       return `the loan ${formatLoan(loan)} has ended with its host; for the deployers of ${loan.stack}, run '${formatLendCommand(loan.stack, [next])}'`;
     });
+}
+
+/** A successor with the same name keeps the loans that name the host, but has another ID. */
+function endsWithHost({ nodeId, nodes }: Loan, former: FormerNode, node: Node): boolean {
+  const requires = (key: string, value: string): boolean =>
+    (readConstraints(nodes) ?? []).some(
+      (it) => (it.key + it.operator + it.value).toLowerCase() === `${key}==${value}`.toLowerCase(),
+    );
+  if (node.id !== former.id && requires("node.id", former.id)) return true;
+  if (hostOf(node) === former.hostname) return false;
+  return (
+    nodeId === former.id || nodes === former.hostname || requires("node.hostname", former.hostname)
+  );
 }
 
 /** The lost host is asked for its files if it returns, because they are later than any backup. */
