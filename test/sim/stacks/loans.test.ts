@@ -334,6 +334,13 @@ test("a refusal comes before the build, and spares the services that do not chan
   expect(await attempt({ web, api })).toContain("built: enough");
 });
 
+test("each of two refusals is an error, and neither is the fix", async () => {
+  const files = toCompose({ ...serial, device: "/dev/null:/dev/x", source: "/srv/other" });
+  const { exitCode, stderr } = await lender.attempt(`${deploy} --lenient`, files);
+  expect(stderr.match(/^Error: .*'swarmctl stack lend shop/gm), stderr).toHaveLength(2);
+  expect([exitCode, stderr]).toEqual([4, expect.not.stringMatching(/Fix: .*needs the admin/)]);
+});
+
 test("a deployer gets no advice on moving the home", async () => {
   const { exitCode, stderr } = await lender.attempt(`${deploy} --home node-3`, asCi({ web }));
   expect([exitCode, stderr]).toEqual([4, expect.not.stringContaining("stack rm")]);

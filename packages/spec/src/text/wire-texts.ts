@@ -82,9 +82,19 @@ export const wireTexts = {
 
   /** Splits the refusal of a user, or an error about a policy, for a manager that sends no finding with it. */
   parseRemedy(message: string): { readonly why?: string; readonly remedy?: string } | undefined {
-    const ofUser = /^(?<why>.+); (?<remedy>[^;]*\ban administrator\b[^;]*)$/;
+    // A clause that starts with a field is another refusal.
+    const ofUser = /^(?<why>.+); (?![a-z ]+ [\w.-]+: )(?<remedy>[^;]*\ban administrator\b[^;]*)$/;
     const ofPolicy = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/;
     return (ofUser.exec(message) ?? ofPolicy.exec(message))?.groups;
+  },
+
+  /** Returns a message for each field that the refusal of a user lists. Any other message stays whole. */
+  splitRefusals(message: string): readonly string[] {
+    const [head] = /^permission denied for [^()]+ \([^()]+\): /.exec(message) ?? [];
+    if (head === undefined) return [message];
+    return message
+      .split(/; (?=[a-z ]+ [\w.-]+: )/)
+      .map((it, index) => (index > 0 ? head + it : it));
   },
 
   /** Returns the node that each of the reasons in `logsIncomplete` is about, if any. */

@@ -1,6 +1,6 @@
 // Formats errors for stderr, as text or a JSON object.
 
-import { keepAction } from "@swarmkit/spec/text";
+import { keepAction, wireTexts } from "@swarmkit/spec/text";
 import { CliError, CommandExit, exitCodes, formatError } from "../base/errors.ts";
 import { describeRpcError, preferOwnRemedy, RpcError } from "./rpc-error.ts";
 
@@ -22,6 +22,8 @@ export interface ReportOptions {
 export function reportError(error: unknown, options: ReportOptions): ErrorReport {
   if (error instanceof AggregateError) return reportEach(error.errors, options);
   if (error instanceof CommandExit) return { text: "", exitCode: error.exitCode };
+  const refusals = options.isJson ? [] : listRefusals(error);
+  if (refusals.length > 1) return reportEach(refusals, options);
   const known = toCliError(error, options.command);
   const exitCode = exitCodes[known.kind];
   if (known.isSilent) return { text: "", exitCode };
@@ -44,6 +46,12 @@ function reportEach(errors: readonly unknown[], options: ReportOptions): ErrorRe
   const reports = errors.map((error) => reportError(error, options));
   const exitCode = reports[0]?.exitCode ?? exitCodes.failed;
   return { text: reports.map(({ text }) => text).join(""), exitCode };
+}
+
+/** On one line, a later refusal would be taken for the remedy of the first. */
+function listRefusals(error: unknown): readonly RpcError[] {
+  if (!(error instanceof RpcError) || error.finding !== undefined) return [];
+  return wireTexts.splitRefusals(error.message).map((it) => new RpcError(error.status, it));
 }
 
 export function toCliError(error: unknown, command: string): CliError {
