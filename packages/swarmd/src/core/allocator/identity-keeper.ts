@@ -14,6 +14,7 @@ import {
   toMemberName,
 } from "@swarmkit/spec/clusters";
 import { judgeFitness } from "@swarmkit/spec/fitness";
+import { findVersionFor } from "@swarmkit/spec/in-force";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { hasStarted, isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findResources } from "@swarmkit/spec/swarm-state";
@@ -62,7 +63,7 @@ export class IdentityKeeper implements Component {
         this.#arbitrateAll(store);
       } else if (event.table === "service" && event.kind === "update") {
         // Scaling a large service must not read all of its tasks.
-        if (isEqual(event.old.spec.annotations, event.object.spec.annotations)) continue;
+        if (!mayRenameMembers(event.old, event.object)) continue;
         for (const task of store.find("task", { by: "service", serviceId: event.object.id }))
           this.#review(task, store);
       } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store, 0);
@@ -90,7 +91,7 @@ export class IdentityKeeper implements Component {
     if (task.slot === 0 || task.jobIteration !== undefined) return;
     const service = store.get("service", task.serviceId);
     if (service !== undefined) {
-      nameMember(store, task.id, service);
+      nameMember(store, task.id, findVersionFor(store, service, task));
       if (keepsIdentity(store, toSpecOf(task, service))) recordIdentity(store, task, service);
     }
     if (addressRoleOf(task) !== undefined || this.#contested.has(keyOfReplica(task)))
@@ -137,6 +138,13 @@ function rankOf(view: ReadView, task: Task): number {
   }
   if (!isWanted(task) || isHeld(task)) return ranks.unneeded;
   return isDue ? ranks.starting : ranks.waiting;
+}
+
+/** A held change of the label comes into force later, which the update's status shows. */
+function mayRenameMembers(old: Service, { previousSpec, spec, updateStatus }: Service): boolean {
+  if (!isEqual(old.spec.annotations, spec.annotations)) return true;
+  const isMembershipChange = toMemberName(spec, 1) !== toMemberName(previousSpec ?? spec, 1);
+  return isMembershipChange && old.updateStatus?.state !== updateStatus?.state;
 }
 
 /** The label can be added to running replicas, whose peers must find them from then on. */
