@@ -71,3 +71,15 @@ test.runIf(hasRelease)("a stored variable does not undo a change by 0.5.0", asyn
   await world.ctl("deploy", { files });
   expect(world.container()?.env).toEqual(["URL=db://third@db"]);
 });
+
+test("a new image is not mistaken for a stored variable that its tag contains", async () => {
+  const world = await ProjectWorld.start();
+  const at = (image: string) => {
+    const services = { web: { image, environment: ["WORKERS"] }, db: { image: "db:1" } };
+    return { files: { "compose.yaml": JSON.stringify({ services }), ".env": "WORKERS=3" } };
+  };
+  await world.ctl("deploy", at("web:1.1"));
+  await world.ctl("deploy web", at("web:1.2"));
+  await world.ctl("deploy", at("web:1.3"));
+  expect(world.container()?.image).toBe("web:1.3");
+});

@@ -36,7 +36,10 @@ export async function findOvertaken(
     );
     if (origin?.cause !== "deploy" || versions.some((it) => it.revision === origin.number))
       return [];
+    // A value that is new in this field may contain a variable's value by chance.
+    const isReturn = past.some((values) => values.get(key) === next);
     return variables
+      .filter(({ name }) => isReturn || key.endsWith(` ${name}`))
       .filter(({ value }) => next === value || (next.includes(value) && !current.includes(value)))
       .filter((it) => isUsed(it) && toMs(it.updatedAt) < origin.createdAt)
       .map(({ name }) => ({
