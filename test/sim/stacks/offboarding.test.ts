@@ -171,6 +171,8 @@ test("secrets from the time when the old CA was valid do not count", async () =>
   expect((await swarm.ctl("eve -y")).stdout).toContain("First start host-2");
   rotateKey();
   expect((await swarm.ctl("eve -y")).stdout).toMatch(/unlock-key-file.*Removed eve/s);
+  // A password that was added to the first repository opens the same master key.
+  expect(() => swarm.enableBackups("a", { RESTIC_PASSWORD: "added" }, false)).toThrow("eve could");
 });
 
 test.each(["before", "during"])(

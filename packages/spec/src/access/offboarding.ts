@@ -27,6 +27,8 @@ export interface OffboardingRecord {
   /** Whether the swarm has had a receiver for problems. */
   readonly hadReceivers: boolean;
   readonly repositoryId: string;
+  /** Earlier values of `repositoryId`, from before the removal started over. */
+  readonly earlierRepositoryIds: readonly string[];
   /** How many of the swarm's backup passwords, oldest first, the person could know. */
   readonly passwordCount: number;
   /** Digests of the root CA certificates whose keys the person could know. */
@@ -49,6 +51,7 @@ export const newOffboarding: OffboardingRecord = {
   hadBackups: false,
   hadReceivers: false,
   repositoryId: "",
+  earlierRepositoryIds: [],
   passwordCount: 0,
   roots: [],
   unlockKey: "",

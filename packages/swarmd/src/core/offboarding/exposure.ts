@@ -20,7 +20,11 @@ export function canReadBackups(view: ReadView, record: OffboardingRecord): boole
   if (!kit.ok || isDrill(view)) return false;
   const { id } = findRepository(view);
   const place = listPasswords(view).indexOf(kit.value["RESTIC_PASSWORD"] ?? "");
-  return place < record.passwordCount || (id !== "" && id === record.repositoryId);
+  return place < record.passwordCount || listExposedRepositories(record).includes(id);
+}
+
+export function listExposedRepositories(record: OffboardingRecord): readonly string[] {
+  return [...new Set([...record.earlierRepositoryIds, record.repositoryId])].filter(Boolean);
 }
 
 /** A rotation would replace such a CA with one that the swarm generates. */

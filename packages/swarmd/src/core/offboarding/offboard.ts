@@ -39,6 +39,7 @@ import {
   digestUnlockKey,
   findRootState,
   hasExternalCa,
+  listExposedRepositories,
   savesBackups,
 } from "./exposure.ts";
 import { findPerson, hasAccessToRevoke, hasKeptAdminKey, type Person } from "./person.ts";
@@ -51,6 +52,7 @@ export interface OffboardingContext extends UserContext {
 /** With the person's own keys, their revocation stays within the 200 changes of a transaction. */
 const itemsPerCallMax = 30;
 const recordsMax = 1000;
+const repositoriesMax = 20;
 /** Keeps a response within one gRPC message. */
 const listedItemsMax = 5000;
 const passwordBytes = 24;
@@ -137,6 +139,7 @@ function advance(
       phase: "revoked",
       hadBackups: record.hadBackups || savesBackups(tx),
       repositoryId: findRepository(tx).id || backup.repositoryId,
+      earlierRepositoryIds: listExposedRepositories(record).slice(0, repositoriesMax),
       passwordCount: listPasswords(tx).length,
     };
   // A backup that is running still has the old kit.
