@@ -965,7 +965,7 @@ export interface ChangeIntent extends Message {
    * it, and its user has accepted any difference. Otherwise, such a request needs consent to each drop risk.
    */
   readonly hasComparedCopies: boolean;
-  /** For a dry run: the changes deploy the stored files of a chosen revision, so their images are judged like a rollback's. */
+  /** For a dry run: the changes return to a chosen revision, so their images are judged like those of a stack's rollback. */
   readonly isRedeployment: boolean;
 }
 

@@ -125,12 +125,6 @@ describe("after the database has migrated its files", () => {
     expect(await run("stack rollback --yes shop", 1)).toContain("downgrade:shop_pg:/data");
   });
 
-  test("Docker's defaults only warn", async () => {
-    const { deploy, run } = await start({ defaults: "docker" });
-    await deploy("good-2", "good-1");
-    expect(await run("stack rollback -d shop")).toMatch(/Warning: service shop_db would return/);
-  });
-
   test.each([
     ["exit-1", 8, `stack rollback shop ${consent}`],
     ["good-2", 0, `stack rollback shop ${consent}`],
@@ -145,6 +139,28 @@ describe("after the database has migrated its files", () => {
     expect(await follow(reasons[0].remedy)).toContain("db:good-2");
     expect(problemOf("db")).toBeUndefined();
   });
+});
+
+describe("a return to the database's earlier image", () => {
+  test.each(["db", "db --to 1"])("rollback %s needs consent", async (words) => {
+    const { deploy, run, world } = await start();
+    await deploy("good-2", "good-2");
+    const line = `rollback -p shop ${words}`;
+    const refused = await world.run({ line });
+    expect(refused).toMatchObject({ exitCode: 1, writes: [] });
+    expect(refused.stderr).toContain(consent);
+    expect(await run(`${line} --dry-run`)).toContain(consent);
+    await run(`${line} -d ${consent}`);
+  });
+
+  test.each(["stack rollback -d shop", "rollback -d -p shop db"])(
+    "with Docker's defaults, %s only warns",
+    async (line) => {
+      const { deploy, run } = await start({ defaults: "docker" });
+      await deploy("good-2", "good-1");
+      expect(await run(line)).toMatch(/Warning: service shop_db would return/);
+    },
+  );
 });
 
 describe("if the database's own update fails", () => {

@@ -88,14 +88,14 @@ export function findPartialRelease(
 }
 
 /**
- * A rollback of a stack also undoes the updates that have succeeded. The rollback of one service is the user's decision
- * about that service, and an automatic one is stated in its spec.
+ * A rollback of a stack also undoes the updates that have succeeded. That of one service is judged only if the client
+ * asks, because scripts rely on `service rollback`. An automatic one is stated in the service's spec.
  */
 export function findDowngrade(
   { action, after, before }: ProposedService,
   { facts: { intent }, removedServices, state }: Proposal,
 ): Objections {
-  if (!intent?.stack || !mayGoBack(action, intent)) return undefined;
+  if (!(intent?.stack || intent?.isRedeployment) || !mayGoBack(action, intent)) return undefined;
   const sources = listWrites(after).map(({ source }) => source);
   // A service that is recreated under its former name takes the data from one that is removed.
   const holders = before ? [before] : sources.length > 0 ? [...removedServices.values()] : [];
@@ -109,7 +109,7 @@ export function findDowngrade(
   const [tag] = found.image.split("@");
   const isRebuilt = listImages(after.task).some((it) => it.split("@")[0] === tag);
   const image = isRebuilt ? `a later build of ${tag}` : tag;
-  const services = listServices(state, intent.stack);
+  const services = intent.stack ? listServices(state, intent.stack) : [];
   const undone = services
     .filter((it) => it.updateStatus?.state === "ROLLBACK_COMPLETED" && hasUpdateFailed(it, state))
     .map(serviceName);

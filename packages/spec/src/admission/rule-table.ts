@@ -288,7 +288,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     service: compareData("empty-start"),
   },
   "downgraded-data": {
-    summary: "A stack's rollback gives data to an earlier image than the one that has run on it",
+    summary: "A rollback gives data to an earlier image than the one that has run on it",
     refuses: "risks",
     service: findDowngrade,
   },

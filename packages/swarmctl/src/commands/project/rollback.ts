@@ -4,6 +4,7 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { checkChanges } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -12,6 +13,9 @@ import {
 } from "../../operations/command/define-command.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { loadServiceHistory } from "../../operations/history/service-history.ts";
+import { printFindings } from "../../operations/print-findings.ts";
+import { confirmRisks, needsConsent, showRisks } from "../../operations/risks.ts";
+import { findTarget, toRestore, toRollback } from "../../operations/service/rollback.ts";
 import { isSameService } from "../../stack/history/judge-revisions.ts";
 import { type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
 import { tellNewerVariables } from "../../stack/stored/keep-project.ts";
@@ -72,6 +76,7 @@ async function rollBackService(
   const target = history.findLast((it) =>
     to ? it.number === to : isSameService(it.spec, previousSpec),
   );
+  const acceptedRisks = await confirmDowngrade(context, service, { ...flags, to });
   if (isRestart && target?.spec && flags.quiet !== true) {
     const { fields } = findChanges(spec, { ...target.spec, replicated: spec.replicated });
     context.tell(
@@ -83,5 +88,28 @@ async function rollBackService(
   const stack = stackOf(service);
   if (stack !== undefined && target !== undefined)
     tellNewerVariables(context, await findStoredProject(context.client, stack), target.createdAt);
-  await serviceRollback.run(own, { names: [name], more: [], flags: { ...flags, to } });
+  const input = { names: [name], more: [], flags: { ...flags, to } } as const;
+  await serviceRollback.run({ ...own, acceptedRisks }, input);
+}
+
+/** Returns the accepted risks. The rollback itself reports the other findings. */
+async function confirmDowngrade(
+  context: CommandContext,
+  service: Service,
+  { dryRun, to }: FlagValues<Flags>,
+): Promise<readonly string[] | undefined> {
+  const change =
+    to === undefined
+      ? { updateService: toRollback(service) }
+      : { restoreService: toRestore(service, await findTarget(context, service, to)) };
+  const { findings } = await checkChanges(context.client, [change], { isRedeployment: true });
+  const downgrades = findings.filter(({ code }) => code === "downgraded-data");
+  const risks = downgrades.filter(needsConsent);
+  printFindings(
+    context,
+    downgrades.filter((it) => !needsConsent(it)),
+  );
+  if (dryRun !== true) return await confirmRisks(context, risks);
+  showRisks(context, risks);
+  return context.acceptedRisks;
 }
