@@ -307,6 +307,19 @@ describe("deploying one service", () => {
   });
 });
 
+test("run says how to deploy a service that has a profile", async () => {
+  const tool = { image: "sh:1", profiles: ["t"] };
+  const project = await deployed({ web: { image: "web:1" }, tool });
+  const line = "deploy --profile t tool";
+  expect(await project.type("run --rm tool", 3)).toContain(
+    `'scale: 0', and run 'swarmctl ${line}'`,
+  );
+  project.write({ web: { image: "web:1" }, tool: { ...tool, scale: 0 } });
+  await project.type(line);
+  expect(project.tasksOf("shop_tool")).toEqual([]);
+  expect(await project.type("run --rm tool", 2)).toContain("the command is missing");
+});
+
 test("restart replaces the tasks of the named services, and runs no job", async () => {
   const project = await deployed(everyKind);
   const ids = () => ["db", "web", "seed"].map((key) => project.service(key).specVersion?.index);
@@ -344,14 +357,18 @@ describe("rolling back one service", () => {
     for (const line of ["restart web", "restart"]) await project.type(line);
     const output = await project.type("rollback web");
     expect(project.images("shop_web")).toBe("web:2");
-    expect(output).toContain("Rolling back service shop_web to revision 2: image web:3 → web:2");
+    expect(output).toContain(
+      "shop_web to its own revision 2 (see 'swarmctl service history shop_web'): image web:3 → web:2",
+    );
     expect(output).not.toContain(project.service("web").id);
   });
 
   test("says so if it only undoes scaling", async () => {
     const project = await released(1, 2);
     await project.type("service scale web=2");
-    expect(await project.type("rollback web")).toMatch(/keeps its version.*add --to 1\n/);
+    expect(await project.type("rollback web")).toMatch(
+      /keeps its version.*add --to 1, its own revision \(see /,
+    );
     expect(project.images("shop_web")).toBe("web:2");
   });
 

@@ -85,6 +85,9 @@ test("a rollback of one service names the variables that it leaves behind", asyn
   const world = await ProjectWorld.start();
   for (const value of ["a", "b"]) await world.ctl("deploy", sources[".env"].having(value));
   expect(await world.ctl("rollback -p shop web")).toContain("uses the newer KEY");
+  // This rollback's target was itself made by a rollback, after the variable had changed.
+  for (const line of ["deploy -p shop --revision 2", "restart -p shop web"]) await world.ctl(line);
+  expect(await world.ctl("rollback -p shop web")).toContain("uses the newer KEY");
 });
 
 test("a deployment says which values from the shell outlast it", async () => {

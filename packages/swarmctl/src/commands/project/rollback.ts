@@ -68,9 +68,11 @@ async function rollBackService(
       why: "its history has no earlier version",
       remedy: "deploy the earlier files, or a fix",
     });
+  // The stack's history has other numbers.
+  const source = `(see 'swarmctl service history ${name}')`;
   if (earlier !== undefined && keepsVersion && isScaled)
     context.tell(
-      `Warning: ${name} keeps its version, because its last change only scaled it; for the earlier version, add --to ${earlier.number}\n`,
+      `Warning: ${name} keeps its version, because its last change only scaled it; for the earlier version, add --to ${earlier.number}, its own revision ${source}\n`,
     );
   const to = isRestart ? earlier?.number : flags.to;
   const target = history.findLast((it) =>
@@ -80,14 +82,16 @@ async function rollBackService(
   if (isRestart && target?.spec && flags.quiet !== true) {
     const { fields } = findChanges(spec, { ...target.spec, replicated: spec.replicated });
     context.tell(
-      `${toPrintable(`Rolling back service ${name} to revision ${to}: ${fields.join(", ")}`)}\n`,
+      `${toPrintable(`Rolling back service ${name} to its own revision ${to} ${source}: ${fields.join(", ")}`)}\n`,
     );
   }
   // Scripts read the service's ID from `service rollback`, which prints nothing else unless it is a dry run.
   const own = flags.dryRun === true ? context : { ...context, write: () => undefined };
   const stack = stackOf(service);
-  if (stack !== undefined && target !== undefined)
-    tellNewerVariables(context, await findStoredProject(context.client, stack), target.createdAt);
+  // A revision that a rollback or a restart has made is later than the values in it.
+  const origin = history.find((it) => it.spec && isSameService(it.spec, target?.spec)) ?? target;
+  if (stack !== undefined && origin !== undefined)
+    tellNewerVariables(context, await findStoredProject(context.client, stack), origin.createdAt);
   const input = { names: [name], more: [], flags: { ...flags, to } } as const;
   await serviceRollback.run({ ...own, acceptedRisks }, input);
 }

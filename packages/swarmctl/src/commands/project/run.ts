@@ -1,8 +1,9 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { listWritableMounts } from "@swarmkit/spec/backups";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
-import { usageError } from "../../base/errors.ts";
+import { CliError, usageError } from "../../base/errors.ts";
 import { serviceName } from "../../format/names.ts";
 import {
   type AnyCommand,
@@ -10,7 +11,7 @@ import {
   type FlagRecords,
 } from "../../operations/command/define-command.ts";
 import { tellSwarm } from "../../operations/name-swarm.ts";
-import { type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
+import { findProfile, type ProjectFlags, projectFlags } from "../../stack/project/find-project.ts";
 import { serviceRun } from "../service/run.ts";
 import { type AttachFlags, attachFlags, chooseAttachment } from "./attach-flags.ts";
 import { findOneMember, toKey } from "./find-services.ts";
@@ -40,7 +41,13 @@ export const projectRun: AnyCommand = defineCommand<Flags>({
   moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
   flags: { ...serviceRun.flags, ...flagRecords },
   async run(context, { names: [name], more, flags }) {
-    const { container, service } = await findOneMember(context, flags, name);
+    const { container, service } = await findOneMember(context, flags, name).catch(
+      async (error: unknown) => {
+        const isMissing = error instanceof CliError && error.kind === "not-found";
+        const profile = isMissing ? await findProfile(context, flags, name) : undefined;
+        throw profile === undefined ? error : notDeployed(name, profile);
+      },
+    );
     if (container !== undefined) {
       const why = `it is a sidecar of ${toKey(service)}`;
       throw usageError(`cannot run ${name}`, why, `use 'swarmctl exec ${name} COMMAND'`);
@@ -53,6 +60,16 @@ export const projectRun: AnyCommand = defineCommand<Flags>({
     });
   },
 });
+
+/** Compose runs such a service from its files. Deployed as it is, a one-off tool would keep running. */
+function notDeployed(name: string, profile: string): CliError {
+  const line = formatShellLine(["swarmctl", "deploy", "--profile", profile, name]);
+  return new CliError("not-found", {
+    what: `cannot run ${name}`,
+    why: "it has a profile, and is not deployed",
+    remedy: `to deploy it without starting it, give it 'scale: 0', and run '${line}'`,
+  });
+}
 
 /** Throws CliError unless the service has a command that can run beside its tasks. */
 function findOwnCommand(service: Service): readonly string[] {

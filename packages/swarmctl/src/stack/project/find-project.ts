@@ -76,10 +76,24 @@ export function describeNoProject({ dir }: FileContext): string {
 export async function listServiceKeys(
   context: FileContext,
 ): Promise<readonly string[] | undefined> {
+  const services = await loadServices(context, {});
+  return services && [...services.keys()];
+}
+
+/** Returns the first profile that enables the service, if the files give it any. */
+export async function findProfile(
+  context: FileContext,
+  flags: FlagValues<ProjectFlags>,
+  key: string,
+): Promise<string | undefined> {
+  return (await loadServices(context, flags))?.get(key)?.profiles?.[0];
+}
+
+async function loadServices(context: FileContext, flags: FlagValues<ProjectFlags>) {
   const compose = await import("../load/compose.ts");
-  const options = toProjectOptions(context, { profile: ["*"] });
+  const options = toProjectOptions(context, { ...flags, profile: ["*"] });
   const loaded = await carryOut(compose.loadProject(options, new compose.Problems()), (path) =>
     readText(context, path),
   );
-  return loaded && [...loaded.project.services.keys()];
+  return loaded?.project.services;
 }
