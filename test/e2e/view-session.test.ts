@@ -5,7 +5,8 @@ import {
   type ObservedSession,
   observeSession,
 } from "../../packages/swarmctl/src/testing/observed-session.ts";
-import type { Action, ActionPlan } from "../../packages/swarmctl/src/view-model/session.ts";
+import type { Action } from "../../packages/swarmctl/src/view-model/actions.ts";
+import type { ActionPlan } from "../../packages/swarmctl/src/view-model/session.ts";
 import type { ServiceSummary } from "../../packages/swarmctl/src/view-model/summaries.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { processWorkload } from "../lib/swarm/workload.ts";

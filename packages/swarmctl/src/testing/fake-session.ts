@@ -1,9 +1,9 @@
 // A view session over the real store, with scripted queries and streams.
 import { EventEmitter, once } from "node:events";
 import type { DeepPartial, Node, Service, Task } from "@swarmkit/proto/types";
+import type { Action } from "../view-model/actions.ts";
 import type { QueryName, QueryRequest, QueryResult } from "../view-model/queries.ts";
 import type {
-  Action,
   ActionPlan,
   ConsoleListener,
   ConsoleRequest,

@@ -1,5 +1,5 @@
 // Which actions a user interface offers. The managers decide each request, so this only avoids certain refusals.
-import type { Action } from "./session.ts";
+import type { Right } from "./tables.ts";
 
 export interface UserSummary {
   readonly name: string;
@@ -13,12 +13,6 @@ export interface Access {
   readonly isReadOnly: boolean;
   /** Absent on a control socket, whose clients may do everything. */
   readonly user?: UserSummary | undefined;
-}
-
-export type Right = "services" | "swarm" | "shell";
-
-export function rightFor(action: Action): Right {
-  return "nodeId" in action || ["restore", "revoke"].includes(action.kind) ? "swarm" : "services";
 }
 
 export function isAdmin({ user }: Pick<Access, "user">): boolean {

@@ -1,5 +1,6 @@
 // Everything that a user interface can read and do. `top` calls it in process, and the page over a WebSocket.
 // All arguments and results survive JSON, except listeners and the console's bytes. No promise rejects.
+import type { Action } from "./actions.ts";
 import type { QueryName, QueryRequest, QueryResult } from "./queries.ts";
 import type { Reason, ViewUpdate } from "./summaries.ts";
 
@@ -13,53 +14,6 @@ export interface Failure extends Reason {
 
 export type Outcome<Value> =
   { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly failure: Failure };
-
-/** Changes to a set of names and values. The entries that it does not name are kept. */
-export interface Edits {
-  /** Each is `NAME=VALUE`. */
-  readonly set: readonly string[];
-  readonly remove: readonly string[];
-}
-
-/** The actions that run a command, and report its output. `name` is that of a service, a secret or a user. */
-export type CommandAction =
-  | {
-      readonly kind: "deploy";
-      readonly stack: string;
-      /** The texts of a Compose file and of its `.env` file. */
-      readonly file: string;
-      readonly variables: string;
-      readonly message: string;
-      readonly prunes: boolean;
-    }
-  | { readonly kind: "rotate-secret"; readonly name: string; readonly data: string }
-  | { readonly kind: "back-up"; readonly name: string }
-  | { readonly kind: "verify"; readonly name: string; readonly backupId: string }
-  | { readonly kind: "restore"; readonly name: string; readonly backupId: string }
-  /** Without a key, it revokes the user. */
-  | {
-      readonly kind: "revoke";
-      readonly name: string;
-      readonly keyId: string;
-      readonly includesIssued: boolean;
-    };
-
-export function isCommand(action: Action): action is CommandAction {
-  return "name" in action || action.kind === "deploy";
-}
-
-export type Action =
-  | CommandAction
-  | { readonly kind: "scale"; readonly serviceId: string; readonly replicas: number }
-  /** Without a revision, it restores the previous configuration. */
-  | { readonly kind: "rollback"; readonly serviceId: string; readonly revision?: number }
-  | { readonly kind: "restart" | "promote" | "run-job" | "remove"; readonly serviceId: string }
-  | { readonly kind: "image"; readonly serviceId: string; readonly image: string }
-  | ({ readonly kind: "environment"; readonly serviceId: string } & Edits)
-  | { readonly kind: "drain"; readonly nodeId: string; readonly movesVolumes?: boolean }
-  | { readonly kind: "activate"; readonly nodeId: string }
-  | ({ readonly kind: "label"; readonly nodeId: string } & Edits)
-  | { readonly kind: "rollback-stack"; readonly stack: string; readonly revision: number };
 
 export interface PlanStep {
   readonly action: "start" | "replace" | "move" | "stop" | "wait";

@@ -2,19 +2,50 @@
 import { isUtf8 } from "node:buffer";
 import type { AuditEntry } from "@swarmkit/proto/types";
 import { formatCoverage } from "../../format/audit.ts";
-import { toMs } from "../../format/time.ts";
+import { formatRelative, toMs } from "../../format/time.ts";
 import { formatExpiry } from "../../format/users.ts";
 import { readAuditLog } from "../../operations/audit-log.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findConfig } from "../../operations/find-object.ts";
-import type { AuditSummary, QueryRequest, QueryResult } from "../../view-model/queries.ts";
+import type { AdminQueries, AuditSummary } from "../../view-model/areas/admin.ts";
+import type { QueryRequest, QueryResult } from "../../view-model/queries.ts";
 import { describeRole } from "../../view-model/rights.ts";
+import { explainMissing, type Handlers } from "./handlers.ts";
+
+const eventsMax = 200;
+
+export const adminHandlers: Handlers<keyof AdminQueries> = {
+  async events({ client, nowMs }, { nodeId: node = "", serviceId: service = "" }) {
+    const { events, gaps } = await client
+      .call("ListEvents", { newest: eventsMax, node, service, includeRuns: true })
+      .catch(explainMissing("event history"));
+    const rows = events.map(({ action, author, kind, message, name, objectId, timeMs }) => ({
+      at: timeMs,
+      kind,
+      action,
+      objectId,
+      name,
+      message,
+      author,
+    }));
+    const gapMs = Math.max(0, ...gaps.map(({ timeMs }) => timeMs));
+    const hasGap = gapMs > (rows.length < eventsMax ? 0 : (rows[0]?.at ?? 0));
+    return {
+      rows: rows.reverse(),
+      notes: hasGap ? [`events up to ${formatRelative(gapMs, nowMs)} may be missing`] : [],
+    };
+  },
+
+  config: readConfig,
+  users: listUsers,
+  audit: searchAudit,
+};
 
 const entriesMax = 200;
 const pagesMax = 50;
 
-export async function readConfig(
+async function readConfig(
   context: CommandContext,
   { id }: QueryRequest<"config">,
 ): Promise<QueryResult<"config">> {
@@ -24,7 +55,7 @@ export async function readConfig(
   return { text: isUtf8(data) ? Buffer.from(data).toString() : undefined };
 }
 
-export async function listUsers({ client, nowMs }: CommandContext): Promise<QueryResult<"users">> {
+async function listUsers({ client, nowMs }: CommandContext): Promise<QueryResult<"users">> {
   const { users } = await client.call("ListUsers", {});
   const rows = users.map(({ grant, keys, name, rule }) => ({
     id: `${name} ${rule}`,
@@ -42,7 +73,7 @@ export async function listUsers({ client, nowMs }: CommandContext): Promise<Quer
   return { rows, notes: [] };
 }
 
-export async function searchAudit(
+async function searchAudit(
   context: CommandContext,
   { text }: QueryRequest<"audit">,
 ): Promise<QueryResult<"audit">> {

@@ -31,7 +31,7 @@ import {
   resize,
 } from "../../operations/service/scale.ts";
 import { type CheckedPlan, loadCheckedPlan, toUpdate } from "../../operations/task-plan.ts";
-import type { Action, CommandAction, Edits } from "../../view-model/session.ts";
+import type { Action, CommandAction, Edits } from "../../view-model/actions.ts";
 
 const canaryHold = "the update pauses until its canaries are promoted";
 

@@ -14,7 +14,7 @@ import { checkNodeContainers, prepareMoves } from "../../operations/local-data/p
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { loadCheckedPlan, type PlanOptions } from "../../operations/task-plan.ts";
-import type { Action, Edits } from "../../view-model/session.ts";
+import type { Action, Edits } from "../../view-model/actions.ts";
 import { type Change, stalePlan } from "./changes.ts";
 
 export async function prepareNodeChange(

@@ -1,94 +1,23 @@
 // Answers the session's queries with the operations that the commands use.
 
-import { findRecord, listRecords } from "@swarmkit/proto/records";
-import type { Config, Network, Secret } from "@swarmkit/proto/types";
-import { isUpdatePaused } from "@swarmkit/spec";
+import { findRecord } from "@swarmkit/proto/records";
 import { autoscaleRecords, describeLastScaling } from "@swarmkit/spec/autoscale";
-import { listCopies } from "@swarmkit/spec/data-model";
-import { routeKey } from "@swarmkit/spec/gateway";
-import { describeProblems, nameTask } from "@swarmkit/spec/problems";
-import { claimRecords } from "@swarmkit/spec/records";
-import { ownerIdOf } from "@swarmkit/spec/releases";
-import { stackLabel, stackOf } from "@swarmkit/spec/stack";
+import { nameTask } from "@swarmkit/spec/problems";
 import { variableName } from "../../base/parse/environment.ts";
-import { ifUnsupported, ignoring, isUnknownCall } from "../../client/rpc-error.ts";
-import { describeTrouble } from "../../client/trouble.ts";
-import { stateOf } from "../../format/gateway.ts";
-import {
-  describeLastUse,
-  type LocalVolume,
-  toLocalVolumes,
-} from "../../format/local-data/local-volumes.ts";
-import { formatRelative, toMs } from "../../format/time.ts";
-import { describeState } from "../../format/volumes.ts";
-import type { CommandContext } from "../../operations/command/context.ts";
+import { formatRelative } from "../../format/time.ts";
 import { findService, findTask } from "../../operations/find-object.ts";
-import { listReferences } from "../../operations/history/obstacles.ts";
-import { describeRevision, loadServiceHistory } from "../../operations/history/service-history.ts";
-import { loadJobs } from "../../operations/job/load-jobs.ts";
 import { loadExcerpt } from "../../operations/last-log-lines.ts";
-import { loadLocalVolumes } from "../../operations/local-data/local-volumes.ts";
-import { loadVolumeIndex } from "../../operations/local-data/volume-index.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
-import { listRevisions } from "../../stack/history/list-revisions.ts";
-import type {
-  QueryName,
-  QueryRequest,
-  QueryResult,
-  ResourceSummary,
-  VolumeSummary,
-} from "../../view-model/queries.ts";
-import type { UserSummary } from "../../view-model/rights.ts";
-import { listUsers, readConfig, searchAudit } from "./admin-queries.ts";
-import { listBackupStatuses, listBackups } from "./backup-queries.ts";
+import { adminHandlers } from "./admin-queries.ts";
 import { describeObject } from "./describe.ts";
-import { withNotes } from "./scope.ts";
-
-const eventsMax = 200;
-
-type Handlers = {
-  readonly [Name in QueryName]: (
-    context: CommandContext,
-    request: QueryRequest<Name>,
-    user: UserSummary | undefined,
-  ) => Promise<QueryResult<Name>>;
-};
+import { explainMissing, type Handlers } from "./handlers.ts";
+import { inventoryHandlers } from "./inventory-queries.ts";
 
 export const queries: Handlers = {
+  ...adminHandlers,
+  ...inventoryHandlers,
   usage: ({ client }, request) =>
     client.call("GetUsage", request).catch(explainMissing("resource usage")),
-
-  async history(context, { serviceId }) {
-    const history = await loadServiceHistory(context.client, await findService(context, serviceId));
-    const rows = history.map((revision, index) => {
-      const { author, cause, createdAt, number, outcome } = revision;
-      const changes = describeRevision(revision, history[index - 1]);
-      const isCurrent = revision === history.at(-1);
-      return { number, createdAt, cause, outcome, changes, isCurrent, author };
-    });
-    return { rows: rows.reverse(), notes: [] };
-  },
-
-  async events({ client, nowMs }, { nodeId: node = "", serviceId: service = "" }) {
-    const { events, gaps } = await client
-      .call("ListEvents", { newest: eventsMax, node, service, includeRuns: true })
-      .catch(explainMissing("event history"));
-    const rows = events.map(({ action, author, kind, message, name, objectId, timeMs }) => ({
-      at: timeMs,
-      kind,
-      action,
-      objectId,
-      name,
-      message,
-      author,
-    }));
-    const gapMs = Math.max(0, ...gaps.map(({ timeMs }) => timeMs));
-    const hasGap = gapMs > (rows.length < eventsMax ? 0 : (rows[0]?.at ?? 0));
-    return {
-      rows: rows.reverse(),
-      notes: hasGap ? [`events up to ${formatRelative(gapMs, nowMs)} may be missing`] : [],
-    };
-  },
 
   async explain(context, { taskId }) {
     const task = await findTask(context, taskId);
@@ -114,55 +43,6 @@ export const queries: Handlers = {
     };
   },
 
-  async jobs(context) {
-    const { services } = await context.client.call("ListServices", {});
-    const { all, skips } = await loadJobs(context, services);
-    return { rows: all, notes: [...skips.values()] };
-  },
-
-  routes: (context, _, user) => listRoutes(context, user?.role === "deployer"),
-  volumes: (context, _, user) => listVolumes(context, user?.role === "deployer"),
-
-  secrets: async ({ client }) => {
-    const { secrets } = await client.call("ListSecrets", {});
-    return { rows: secrets.map(await loadSummarizer(client)), notes: [] };
-  },
-
-  configs: async ({ client }) => {
-    const { configs } = await client.call("ListConfigs", {});
-    return { rows: configs.map(await loadSummarizer(client)), notes: [] };
-  },
-
-  async networks({ client }) {
-    const summarize = await loadSummarizer(client);
-    const rows = (await client.call("ListNetworks", {})).networks.map((network) => ({
-      ...summarize(network),
-      driver: network.driverState?.name ?? "",
-      subnets: (network.ipam?.configs ?? []).map(({ subnet }) => subnet),
-    }));
-    return { rows, notes: [] };
-  },
-
-  backups: listBackups,
-  backupStatus: listBackupStatuses,
-  config: readConfig,
-  users: listUsers,
-  audit: searchAudit,
-
-  async deployments(context, { stack }) {
-    const { notes, revisions } = await listRevisions(context, stack);
-    const rows = revisions.map((revision) => {
-      const { author, cause, createdAt, isUnreleased, message, missing, number, outcome } =
-        revision;
-      const changes = [message, ...revision.changes.split("; ")].filter(Boolean).join("\n");
-      const isCurrent = revision === revisions.at(-1) && notes.length === 0;
-      const lacks = missing.length > 0 ? `missing ${missing.join(", ")}` : "";
-      const obstacle = isUnreleased ? "it was never released" : lacks;
-      return { number, createdAt, cause, outcome, changes, isCurrent, author, obstacle };
-    });
-    return { rows: rows.reverse(), notes };
-  },
-
   async variables(context, { serviceId }) {
     const { container } = (await findService(context, serviceId)).spec.task;
     return { names: [...new Set(container?.env.map(variableName))].sort() };
@@ -172,155 +52,3 @@ export const queries: Handlers = {
     lines: user?.role === "viewer" ? [] : await loadExcerpt(context, taskId),
   }),
 };
-
-async function loadSummarizer(
-  client: CommandContext["client"],
-): Promise<(resource: Secret | Config | Network) => ResourceSummary> {
-  const { services } = await client.call("ListServices", {});
-  const uses = services
-    .filter(({ spec }) => ownerIdOf(spec) === undefined)
-    .flatMap((service) => {
-      const { endpoint, previousSpec, spec } = service;
-      // Until an update completes, some tasks still run the previous spec.
-      const isUpdating = isUpdatePaused(service) || service.updateStatus?.state === "UPDATING";
-      const specs = isUpdating && previousSpec ? [spec, previousSpec] : [spec];
-      const ids = new Set([
-        ...specs.flatMap((one) => listReferences(one).map(([id]) => id)),
-        // The ingress network is not in the spec.
-        ...(endpoint?.virtualIps ?? []).map(({ networkId }) => networkId),
-      ]);
-      return [...ids].map((id) => ({ id, serviceId: service.id }));
-    });
-  const users = Map.groupBy(uses, ({ id }) => id);
-  return ({ id, meta, spec }) => ({
-    id,
-    name: spec.annotations.name,
-    stack: stackOf({ spec }) ?? "",
-    createdAt: toMs(meta.createdAt),
-    serviceIds: (users.get(id) ?? []).map(({ serviceId }) => serviceId),
-  });
-}
-
-async function listRoutes(
-  { client, nowMs }: CommandContext,
-  isDeployer: boolean,
-): Promise<QueryResult<"routes">> {
-  const gateway = await client.call("GetGateway", {}).catch(explainMissing("routes"));
-  const certificates = new Map(gateway.certificates.map((one) => [one.id, one]));
-  const notes = [...describeProblems(gateway.certificates, nowMs)];
-  const rows = gateway.routes.map((route) => {
-    const { backends, healthyBackends, ownerName, port, serviceId, serviceName } = route;
-    const name = routeKey(route);
-    const certificate = certificates.get(route.certificateId);
-    if (ownerName !== "")
-      notes.push(`${name} does not reach ${serviceName}, because ${ownerName} owns the route`);
-    return {
-      id: `${serviceId}/${name}`,
-      name,
-      serviceId,
-      serviceName,
-      port,
-      healthyBackends,
-      backends,
-      certificate: certificate === undefined ? "none" : stateOf(certificate),
-      expiresAt: toMs(certificate?.notAfter),
-    };
-  });
-  return {
-    rows,
-    notes: [...(await explainUnserved(client, gateway.serviceId, isDeployer)), ...notes],
-  };
-}
-
-async function explainUnserved(
-  client: CommandContext["client"],
-  gatewayId: string,
-  isDeployer: boolean,
-): Promise<readonly string[]> {
-  if (gatewayId === "")
-    return ["the gateway is disabled: run 'swarmctl gateway enable' to serve routes"];
-  // A deployer does not see the gateway's tasks.
-  if (isDeployer) return [];
-  const { tasks } = await client.call("ListTasks", {
-    filters: { serviceIds: [gatewayId], desiredStates: ["RUNNING"] },
-  });
-  if (tasks.some(({ status }) => status.state === "RUNNING")) return [];
-  return ["the gateway is not running on any node, so no route is served"];
-}
-
-/** Either kind of volume is still listed if the other cannot be. */
-async function listVolumes(
-  context: CommandContext,
-  isDeployer: boolean,
-): Promise<QueryResult<"volumes">> {
-  const notes: string[] = [];
-  const omit =
-    (scope: VolumeSummary["scope"]) =>
-    (error: unknown): readonly never[] => {
-      const why = isUnknownCall(error)
-        ? "the manager does not support them"
-        : describeTrouble(error);
-      notes.push(`the list omits ${scope} volumes: ${why}`);
-      return [];
-    };
-  const [cluster, local] = await Promise.all([
-    context.client.call("ListVolumes", {}).then(({ volumes }) => volumes, omit("cluster")),
-    (isDeployer ? listIndexedVolumes : loadLocalVolumes)(withNotes(context, notes)).catch(
-      omit("local"),
-    ),
-  ]);
-  // A volume that Compose has created lacks the stack's label.
-  const claims = await listRecords(context.client, claimRecords, {
-    fields: { kind: "volume" },
-  }).catch(ignoring("UNIMPLEMENTED"));
-  const owners = new Map(claims?.map(({ record }) => [record.name, record.stack]));
-  const rows: VolumeSummary[] = cluster.map((volume) => ({
-    id: volume.id,
-    name: volume.spec.annotations.name,
-    scope: "cluster",
-    driver: volume.spec.driver?.name ?? "",
-    nodeIds: volume.publishStatus.map(({ nodeId }) => nodeId),
-    status: describeState(volume),
-    bytes: volume.volumeInfo?.capacityBytes || undefined,
-    users: [],
-    copy: "",
-    lastUse: "",
-    stack: stackOf(volume) ?? "",
-  }));
-  for (const volume of local) {
-    const { bytes, name, nodeId, state, users } = volume;
-    const status = isDeployer ? "" : users.length > 0 ? "in use" : "free";
-    rows.push({
-      id: `${nodeId}/${name}`,
-      name,
-      scope: "local",
-      driver: "local",
-      nodeIds: [nodeId],
-      status,
-      bytes,
-      users,
-      copy: state,
-      lastUse: describeLastUse(volume, context.nowMs),
-      stack: owners.get(name) ?? volume.labels[stackLabel] ?? "",
-    });
-  }
-  return { rows, notes };
-}
-
-/** A deployer may not ask the engines, which know the sizes and the users, but sees its part of the managers' index. */
-async function listIndexedVolumes({ client }: CommandContext): Promise<readonly LocalVolume[]> {
-  const index = await loadVolumeIndex(client);
-  return listCopies(index)
-    .filter(({ presence }) => presence === "reported" || presence === "assumed")
-    .flatMap(({ hostname: node, name, nodeId }) =>
-      toLocalVolumes({ node, nodeId }, [{ Name: name, Labels: null }], [], index),
-    );
-}
-
-function explainMissing(feature: string): (error: unknown) => never {
-  return ifUnsupported({
-    what: `cannot show ${feature}`,
-    why: "the manager runs Go SwarmKit or an older swarmd",
-    remedy: "upgrade the managers",
-  });
-}

@@ -1,6 +1,7 @@
 // The keys that depend on the page and the selected object. Key handling and the hints both read this list.
-import { type Right, rightFor } from "../../view-model/rights.ts";
-import type { Action } from "../../view-model/session.ts";
+
+import type { Action } from "../../view-model/actions.ts";
+import { actionTable } from "../../view-model/actions.ts";
 import type {
   NodeActionKind,
   NodeSummary,
@@ -8,6 +9,7 @@ import type {
   ServiceSummary,
   TaskSummary,
 } from "../../view-model/summaries.ts";
+import type { Right } from "../../view-model/tables.ts";
 import type { Body } from "./body.ts";
 import type { TopData } from "./data.ts";
 import {
@@ -81,7 +83,10 @@ function planBindings({ action, plan }: Page & { readonly kind: "plan" }): reado
     state: { ...closePage(state).state, notice: span(`${plan.value.title}…`, "accent") },
     effect: { kind: "apply", action, basis: plan.value.basis },
   });
-  return [{ key: "y", label: "apply this plan", needs: rightFor(action), run }, cancel];
+  return [
+    { key: "y", label: "apply this plan", needs: actionTable[action.kind].right, run },
+    cancel,
+  ];
 }
 
 function objectBindings(target: Target, { mirror }: TopData): readonly Binding[] {
@@ -172,7 +177,7 @@ function changing(key: string, label: string, page: Page): Binding {
 function planning(action: Action & { readonly kind: keyof typeof actionKeys }): Binding {
   return {
     ...actionKeys[action.kind],
-    needs: rightFor(action),
+    needs: actionTable[action.kind].right,
     run: (state) => openPlan(state, action),
   };
 }

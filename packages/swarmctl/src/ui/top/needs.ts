@@ -1,6 +1,6 @@
 // The data that the current screen needs beyond the live tables. Nothing else is fetched.
 import { chooseTail } from "../../view-model/log-limits.ts";
-import { type QueryName, type QueryRequest, refreshDelaysMs } from "../../view-model/queries.ts";
+import { type QueryName, type QueryRequest, queryTable } from "../../view-model/queries.ts";
 import type { LogRequest } from "../../view-model/session.ts";
 import type { Body } from "./body.ts";
 import type { TopData } from "./data.ts";
@@ -78,7 +78,7 @@ export function logNeed({ page, parents }: TopState, { mirror }: TopData): LogRe
 }
 
 function need<Name extends QueryName>(name: Name, request: QueryRequest<Name>): Need<Name> {
-  return { name, request, refreshMs: refreshDelaysMs[name] };
+  return { name, request, refreshMs: queryTable[name].refreshMs };
 }
 
 /** Sorted, so that reordered rows make the same request. */

@@ -1,6 +1,8 @@
 // Where the user is. The swarm's data is in data.ts.
+
+import type { Action } from "../../view-model/actions.ts";
 import type { ObjectReference } from "../../view-model/queries.ts";
-import type { Action, ActionPlan, LogLine, Outcome } from "../../view-model/session.ts";
+import type { ActionPlan, LogLine, Outcome } from "../../view-model/session.ts";
 import type { Span } from "./text.ts";
 
 /** In the order of their number keys. */

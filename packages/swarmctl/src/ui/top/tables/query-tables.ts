@@ -1,14 +1,14 @@
 // The tables that are fetched while they are shown. Each has the name of its query.
 import { formatBytes } from "../../../format/quantity.ts";
+import type { EventSummary } from "../../../view-model/areas/admin.ts";
 import type {
-  EventSummary,
   JobSummary,
-  Listing,
   RevisionSummary,
   RouteSummary,
   VolumeSummary,
-} from "../../../view-model/queries.ts";
+} from "../../../view-model/areas/inventory.ts";
 import type { Outcome } from "../../../view-model/session.ts";
+import type { Listing } from "../../../view-model/tables.ts";
 import type { ViewName } from "../state.ts";
 import { ageColumn, dueColumn, figureColumn, nameColumn, nodeNameOf } from "./columns.ts";
 import type { Identified, Table } from "./table.ts";

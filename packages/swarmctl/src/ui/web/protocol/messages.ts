@@ -4,10 +4,11 @@
 // The page sends `hello` and waits for `welcome`. It then starts calls, each with a new ID. The server answers a call
 // with any number of `data` messages and one `end`. The page acknowledges each `data`, because a browser's WebSocket
 // has no backpressure of its own. A browser cannot send ping frames either, so the page sends `ping` messages.
+
+import type { Action } from "../../../view-model/actions.ts";
 import type { QueryName, QueryRequest } from "../../../view-model/queries.ts";
 import type { Access } from "../../../view-model/rights.ts";
 import type {
-  Action,
   ConsoleRequest,
   ConsoleSize,
   LogRequest,

@@ -1,11 +1,7 @@
 // Applies a confirmed plan. The action continues if its dialog is closed.
 import { useState } from "react";
-import {
-  type Action,
-  type ActionPlan,
-  type Failure,
-  isCommand,
-} from "../../../../view-model/session.ts";
+import { type Action, isCommand } from "../../../../view-model/actions.ts";
+import type { ActionPlan, Failure } from "../../../../view-model/session.ts";
 import { href, stackHref } from "../location.ts";
 import { useLive } from "./live.ts";
 

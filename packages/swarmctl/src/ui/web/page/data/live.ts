@@ -1,8 +1,9 @@
 // Connects React to the view model's live tables. A component renders again only when what it selected changes.
 import { createContext, use, useMemo, useRef, useSyncExternalStore } from "react";
 import { ViewMirror } from "../../../../view-model/mirror.ts";
-import { hasRight, type Right } from "../../../../view-model/rights.ts";
+import { hasRight } from "../../../../view-model/rights.ts";
 import type { TableName, TaskSummary, ViewRows } from "../../../../view-model/summaries.ts";
+import type { Right } from "../../../../view-model/tables.ts";
 import type { PageSession } from "../../protocol/client.ts";
 import { byName, bySlot, type Compare, reorder } from "./order.ts";
 

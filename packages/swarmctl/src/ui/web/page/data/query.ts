@@ -3,7 +3,7 @@ import {
   type QueryName,
   type QueryRequest,
   type QueryResult,
-  refreshDelaysMs,
+  queryTable,
 } from "../../../../view-model/queries.ts";
 import type { Failure } from "../../../../view-model/session.ts";
 import { useLive, useMirror } from "./live.ts";
@@ -23,7 +23,7 @@ function subscribeToVisibility(listener: () => void): () => void {
 export function useQuery<Name extends QueryName>(
   name: Name,
   request: QueryRequest<Name> | undefined,
-  delayMs: number = refreshDelaysMs[name],
+  delayMs: number = queryTable[name].refreshMs,
 ): Answer<QueryResult<Name>> {
   const { session } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
@@ -44,7 +44,7 @@ export function useQuery<Name extends QueryName>(
       );
       timer = window.setTimeout(
         () => void ask(),
-        outcome.ok ? delayMs : Math.min(delayMs, refreshDelaysMs.usage),
+        outcome.ok ? delayMs : Math.min(delayMs, queryTable.usage.refreshMs),
       );
     };
     void ask();

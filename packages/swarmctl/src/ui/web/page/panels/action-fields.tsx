@@ -1,6 +1,6 @@
 // The inputs above an action's plan.
 import { type KeyboardEvent, useState } from "react";
-import { type Action, type Edits, isCommand } from "../../../../view-model/session.ts";
+import { type Action, type Edits, isCommand } from "../../../../view-model/actions.ts";
 import { Answered } from "../components/answer.tsx";
 import { verbatim } from "../components/verbatim.ts";
 import { useRow } from "../data/live.ts";

@@ -1,9 +1,8 @@
 // Every change starts with a button here, and goes through the dialog that shows its plan.
 import { createContext, type ReactNode, use, useEffect, useState } from "react";
-import { rightFor } from "../../../../view-model/rights.ts";
-import type { Action } from "../../../../view-model/session.ts";
+import { type Action, actionTable } from "../../../../view-model/actions.ts";
 import { useMirror, useRight } from "../data/live.ts";
-import { actionLabels, PlanDialog } from "./plan-dialog.tsx";
+import { PlanDialog } from "./plan-dialog.tsx";
 
 const toastMs = 8000;
 const StartAction = createContext<(action: Action) => void>(() => undefined);
@@ -31,7 +30,7 @@ export function ActionScope({ children }: { children: ReactNode }) {
 
 export function ActionButton({
   action,
-  label = actionLabels[action.kind],
+  label = actionTable[action.kind].label,
   of,
 }: {
   action: Action;
@@ -41,7 +40,7 @@ export function ActionButton({
 }) {
   const start = use(StartAction);
   const isLive = useMirror(({ connection }) => connection.state === "live");
-  if (!useRight(rightFor(action))) return null;
+  if (!useRight(actionTable[action.kind].right)) return null;
   return (
     <button
       type="button"

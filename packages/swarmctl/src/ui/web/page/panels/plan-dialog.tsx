@@ -1,10 +1,6 @@
 import { useEffect, useRef, useState } from "react";
-import {
-  type Action,
-  type ActionPlan,
-  isCommand,
-  type PlanStep,
-} from "../../../../view-model/session.ts";
+import { type Action, actionTable, isCommand } from "../../../../view-model/actions.ts";
+import type { ActionPlan, PlanStep } from "../../../../view-model/session.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { Dialog } from "../components/dialog.tsx";
 import { Loading, Notice } from "../components/states.tsx";
@@ -15,36 +11,6 @@ import { useApply } from "../data/apply.ts";
 import { useLive } from "../data/live.ts";
 import type { Answer } from "../data/query.ts";
 import { ActionFields } from "./action-fields.tsx";
-
-export const actionLabels: Readonly<Record<Action["kind"], string>> = {
-  scale: "Scale",
-  restart: "Restart",
-  rollback: "Roll back",
-  promote: "Promote",
-  "run-job": "Run now",
-  drain: "Drain",
-  activate: "Activate",
-  image: "Change image",
-  environment: "Change environment",
-  remove: "Remove",
-  label: "Change labels",
-  "rollback-stack": "Roll back",
-  deploy: "Deploy",
-  "rotate-secret": "Rotate",
-  "back-up": "Back up now",
-  verify: "Verify",
-  restore: "Restore",
-  revoke: "Revoke",
-};
-
-/** These are planned on request. A half-typed name should not reach a registry, nor a half-typed value a manager. */
-const typedKinds: ReadonlySet<Action["kind"]> = new Set([
-  "image",
-  "environment",
-  "label",
-  "deploy",
-  "rotate-secret",
-]);
 
 /** The leader computes each plan, so wait for a pause in typing. */
 const typingDelayMs = 200;
@@ -74,7 +40,7 @@ interface PlanDialogProps {
 
 export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
   const form = useRef<HTMLFormElement>(null);
-  const isTyped = typedKinds.has(initial.kind);
+  const isTyped = actionTable[initial.kind].isTyped === true;
   const [draft, setDraft] = useState<Action | undefined>(initial);
   const [action, setAction] = useState(isTyped ? undefined : initial);
   const edit = (next: Action | undefined): void => {
@@ -94,7 +60,7 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
   });
   const hasStarted = result !== "" || (isApplying && isCommand(initial));
   return (
-    <Dialog title={plan?.title ?? actionLabels[initial.kind]} onClose={onClose}>
+    <Dialog title={plan?.title ?? actionTable[initial.kind].label} onClose={onClose}>
       <form
         className="stack"
         ref={form}
@@ -131,7 +97,7 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
               className={`button ${plan?.isDestructive ? "danger" : "primary"}`}
               disabled={!isDraft && (!plan || isApplying)}
             >
-              {isDraft ? "Show plan" : actionLabels[initial.kind]}
+              {isDraft ? "Show plan" : actionTable[initial.kind].label}
             </button>
           )}
         </div>

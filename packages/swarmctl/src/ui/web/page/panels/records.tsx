@@ -1,12 +1,8 @@
 // Events, revisions and the `inspect` text of an object.
 import { memo } from "react";
-import type {
-  EventSummary,
-  ObjectReference,
-  QueryRequest,
-  QueryResult,
-} from "../../../../view-model/queries.ts";
-import type { Action } from "../../../../view-model/session.ts";
+import type { Action } from "../../../../view-model/actions.ts";
+import type { EventSummary } from "../../../../view-model/areas/admin.ts";
+import type { ObjectReference, QueryRequest, QueryResult } from "../../../../view-model/queries.ts";
 import { Answered } from "../components/answer.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";

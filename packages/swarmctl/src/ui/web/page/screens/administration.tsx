@@ -1,7 +1,7 @@
 // Users and their keys, the audit log, and the data of a config.
 import { useEffect, useState } from "react";
 import { shortenId } from "../../../../format/table.ts";
-import type { AccountSummary } from "../../../../view-model/queries.ts";
+import type { AccountSummary } from "../../../../view-model/areas/admin.ts";
 import { Answered } from "../components/answer.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";

@@ -1,10 +1,7 @@
 // The state of each service's backups, and the backups in the repository.
 import { formatBytes } from "../../../../format/quantity.ts";
-import type {
-  BackupStatusSummary,
-  BackupSummary,
-  QueryResult,
-} from "../../../../view-model/queries.ts";
+import type { BackupStatusSummary, BackupSummary } from "../../../../view-model/areas/inventory.ts";
+import type { QueryResult } from "../../../../view-model/queries.ts";
 import { Answered } from "../components/answer.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";

@@ -2,12 +2,12 @@
 import { formatBytes } from "../../../../format/quantity.ts";
 import type {
   JobSummary,
-  Listing,
   NetworkSummary,
   ResourceSummary,
   RouteSummary,
   VolumeSummary,
-} from "../../../../view-model/queries.ts";
+} from "../../../../view-model/areas/inventory.ts";
+import type { Listing } from "../../../../view-model/tables.ts";
 import { Answered } from "../components/answer.tsx";
 import type { IconName } from "../components/icon.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
