@@ -26,7 +26,8 @@ export type Action =
   | { readonly kind: "drain"; readonly nodeId: string; readonly movesVolumes?: boolean }
   | { readonly kind: "activate"; readonly nodeId: string }
   | ({ readonly kind: "label"; readonly nodeId: string } & Edits)
-  | { readonly kind: "rollback-stack"; readonly stack: string; readonly revision: number };
+  /** Without a revision, it undoes the latest deployment. */
+  | { readonly kind: "rollback-stack"; readonly stack: string; readonly revision?: number };
 
 const commandActions: ActionTable<CommandAction> = {
   ...adminActions,
@@ -70,7 +71,7 @@ export const actionTable: ActionTable<Action> = {
   "rollback-stack": {
     label: "Roll back",
     right: "services",
-    fields: { stack: name, revision: count },
+    fields: { stack: name, revision: optional(count) },
   },
   label: { label: "Change labels", right: "swarm", isTyped: true, fields: { ...node, ...edits } },
   drain: { label: "Drain", right: "swarm", fields: { ...node, movesVolumes: optional(flag) } },

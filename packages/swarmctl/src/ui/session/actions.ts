@@ -92,7 +92,10 @@ async function prepare(context: SessionContext, action: Action): Promise<Prepare
     return toPrepared(noun, await context.prepareCommand(context, action));
   }
   if ("stack" in action)
-    return toPrepared("stack", await prepareStackRollback(context, action.stack, action.revision));
+    return toPrepared(
+      "stack",
+      await prepareStackRollback(context, action.stack, action.revision ?? 0),
+    );
   if ("nodeId" in action) {
     const node = await findNode(context, action.nodeId);
     const { annotations, availability } = node.spec;

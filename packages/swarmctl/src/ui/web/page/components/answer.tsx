@@ -2,9 +2,9 @@
 import type { ReactNode } from "react";
 import type { Failure } from "../../../../view-model/session.ts";
 import type { Answer } from "../data/query.ts";
+import { Advice, Reasons } from "./advice.tsx";
 import { Loading, Notice } from "./states.tsx";
 import { capitalize, type Tone } from "./status.tsx";
-import { markCommands, Reasons } from "./text.tsx";
 
 const notesMax = 3;
 
@@ -22,7 +22,9 @@ export function Notes({ notes, tone = "idle" }: { notes: readonly string[]; tone
   return (
     <Notice tone={tone}>
       {notes.slice(0, notesMax).map((note) => (
-        <p key={note}>{markCommands(note)}</p>
+        <p key={note}>
+          <Advice text={note} />
+        </p>
       ))}
       {notes.length > notesMax && <p>and {notes.length - notesMax} more</p>}
     </Notice>

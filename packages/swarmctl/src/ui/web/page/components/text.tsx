@@ -1,7 +1,6 @@
 // Times, counts, and links to objects.
 import { useSyncExternalStore } from "react";
 import { formatRelative } from "../../../../format/time.ts";
-import type { Reason } from "../../../../view-model/summaries.ts";
 import { useMirror } from "../data/live.ts";
 import { href } from "../location.ts";
 
@@ -62,26 +61,4 @@ export function Reference({
 }) {
   const name = useMirror((mirror) => mirror[to].rows.get(id)?.name);
   return name === undefined ? fallback || "–" : <a href={href(to, id)}>{name}</a>;
-}
-
-/** Shows the quoted commands and flags in a message as code. This is only typography: a button needs an action. */
-export function markCommands(text: string) {
-  return text
-    .split(/'((?:swarmctl |docker |--)[^']+)'/)
-    .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
-}
-
-export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
-  return reasons.map(({ why, remedy }) => (
-    <dl className="reason" key={why}>
-      <dt>Why</dt>
-      <dd>{markCommands(why)}</dd>
-      {remedy && (
-        <>
-          <dt>Try</dt>
-          <dd>{markCommands(remedy)}</dd>
-        </>
-      )}
-    </dl>
-  ));
 }

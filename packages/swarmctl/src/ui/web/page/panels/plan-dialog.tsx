@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "react";
 import { type Action, actionTable, isCommand } from "../../../../view-model/actions.ts";
 import type { ActionPlan, PlanStep } from "../../../../view-model/session.ts";
+import { Advice } from "../components/advice.tsx";
 import { FailureNotice } from "../components/answer.tsx";
 import { Dialog } from "../components/dialog.tsx";
 import { Loading, Notice } from "../components/states.tsx";
 import { Badge, type Tone } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { markCommands } from "../components/text.tsx";
 import { useApply } from "../data/apply.ts";
 import { useLive } from "../data/live.ts";
 import type { Answer } from "../data/query.ts";
@@ -196,7 +196,7 @@ function Plan({ plan }: { plan: ActionPlan }) {
       )}
       {warnings.map((warning) => (
         <Notice key={warning} tone="warning">
-          {markCommands(warning)}
+          <Advice text={warning} />
         </Notice>
       ))}
       {risks.map((risk) => (

@@ -2,10 +2,11 @@ import Anser from "anser";
 import { memo, useState } from "react";
 import type { ViewMirror } from "../../../../view-model/mirror.ts";
 import type { Problem, TaskSummary } from "../../../../view-model/summaries.ts";
+import { Reasons } from "../components/advice.tsx";
 import { Icon } from "../components/icon.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty, Notice } from "../components/states.tsx";
-import { NameLink, Reasons, Time } from "../components/text.tsx";
+import { NameLink, Time } from "../components/text.tsx";
 import { useMirror, useRows } from "../data/live.ts";
 import { bySeverity } from "../data/order.ts";
 import { useQuery } from "../data/query.ts";
@@ -92,8 +93,14 @@ const Entry = memo(function Entry({ problem, showsLog }: { problem: Problem; sho
   );
 });
 
-/** The problem of one service or node, if it has one. */
-export function ProblemNotice({ id }: { id: string }) {
+/** The problems of a stack, or of one service or node. */
+export function Incidents({ id, stack }: { id?: string; stack?: string }) {
+  const services = useRows("services").filter((it) => it.stack === stack || it.id === id);
+  const ids = services.length === 0 ? [id ?? ""] : services.map((it) => it.id);
+  return ids.map((it) => <ProblemNotice key={it} id={it} />);
+}
+
+function ProblemNotice({ id }: { id: string }) {
   const problem = useMirror(({ problems }) => problems.rows.get(id));
   return (
     problem && (

@@ -2,12 +2,13 @@
 import { formatBytes } from "../../../../format/quantity.ts";
 import type { BackupStatusSummary, BackupSummary } from "../../../../view-model/areas/inventory.ts";
 import type { QueryResult } from "../../../../view-model/queries.ts";
+import { Advice } from "../components/advice.tsx";
 import { Answered } from "../components/answer.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge, type Tone } from "../components/status.tsx";
 import type { Column } from "../components/table.tsx";
-import { markCommands, Time } from "../components/text.tsx";
+import { Time } from "../components/text.tsx";
 import { filterRows } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
 import { searchHref, useParameter } from "../location.ts";
@@ -110,7 +111,7 @@ export function BackupStatuses({ title, answer, names }: StatusesProps) {
               </ul>
               {notes.map((line) => (
                 <p className="caption" key={line}>
-                  {markCommands(line)}
+                  <Advice text={line} />
                 </p>
               ))}
             </>

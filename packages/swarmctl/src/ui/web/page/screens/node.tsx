@@ -7,7 +7,7 @@ import { useRow } from "../data/live.ts";
 import { useUsage } from "../data/usage.ts";
 import { href } from "../location.ts";
 import { ActionButton, RetryMoves } from "../panels/actions.tsx";
-import { ProblemNotice } from "../panels/problems.tsx";
+import { Incidents } from "../panels/problems.tsx";
 import { EventList, Inspect } from "../panels/records.tsx";
 import { TaskTable } from "../panels/task-table.tsx";
 import { UsageCharts } from "../panels/usage-charts.tsx";
@@ -56,7 +56,7 @@ function Summary({ node }: { node: NodeSummary }) {
     useUsage({ withNodes: true, nodeIds: [id] }).get(id) ?? {};
   return (
     <>
-      <ProblemNotice id={id} />
+      <Incidents id={id} />
       {node.moves.length > 0 && (
         <Notice tone="busy">
           {node.moves.map((move) => (

@@ -23,7 +23,7 @@ import { href, stackHref, useLocation } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
 import { Console } from "../panels/console.tsx";
 import { Logs } from "../panels/logs.tsx";
-import { ProblemNotice } from "../panels/problems.tsx";
+import { Incidents } from "../panels/problems.tsx";
 import { EventList, History, Inspect } from "../panels/records.tsx";
 import { ServiceTable } from "../panels/service-table.tsx";
 import { TaskTable } from "../panels/task-table.tsx";
@@ -132,7 +132,7 @@ function Summary({ service }: { service: ServiceSummary }) {
   const isCron = mode === "cron";
   return (
     <>
-      <ProblemNotice id={service.latestRunId || id} />
+      <Incidents id={id} />
       <div className="columns">
         {!isCron && <Rollout service={service} />}
         <Card title="Configuration">

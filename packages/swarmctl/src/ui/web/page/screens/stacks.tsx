@@ -10,7 +10,7 @@ import { byHealth, filterRows } from "../data/order.ts";
 import { useQuery } from "../data/query.ts";
 import { href, stackHref, useParameter } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
-import { ProblemNotice } from "../panels/problems.tsx";
+import { Incidents } from "../panels/problems.tsx";
 import { StackHistory } from "../panels/records.tsx";
 import { ServiceTable } from "../panels/service-table.tsx";
 import { BackupStatuses } from "./backups.tsx";
@@ -18,8 +18,6 @@ import { fileColumns, ListCard, routeColumns, volumeColumns } from "./listings.t
 import { NotFound } from "./not-found.tsx";
 
 const tabs = { "": "Services", routes: "Routes", data: "Data", history: "History" };
-/** Each problem reads a task's log. */
-const problemsMax = 5;
 const outcomeTones: Readonly<Record<string, Tone>> = {
   deployed: "ok",
   "in progress": "busy",
@@ -93,9 +91,7 @@ export function Stack({ id, tab }: { id: string; tab: string }) {
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("stacks", id, next)} />
       {tab === "" && (
         <>
-          {services.slice(0, problemsMax).map((it) => (
-            <ProblemNotice key={it.id} id={it.latestRunId || it.id} />
-          ))}
+          <Incidents stack={name} />
           <Deployment stack={name} services={services} />
           <Card title="Services">
             <ServiceTable services={services} />

@@ -1,8 +1,9 @@
 import type { TaskSummary } from "../../../../view-model/summaries.ts";
+import { Reasons } from "../components/advice.tsx";
 import { Answered } from "../components/answer.tsx";
 import { Card, Facts, PageHead, Tabs } from "../components/layout.tsx";
 import { capitalize } from "../components/status.tsx";
-import { Reasons, Reference, Time } from "../components/text.tsx";
+import { Reference, Time } from "../components/text.tsx";
 import { useMirror } from "../data/live.ts";
 import { useQuery } from "../data/query.ts";
 import { href } from "../location.ts";
