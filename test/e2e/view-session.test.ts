@@ -1,12 +1,14 @@
 // The session behind the user interfaces, against a real manager.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
+  listWarnings,
   mustSucceed,
   type ObservedSession,
   observeSession,
 } from "../../packages/swarmctl/src/testing/observed-session.ts";
 import type { Action } from "../../packages/swarmctl/src/view-model/actions.ts";
 import type { ActionPlan } from "../../packages/swarmctl/src/view-model/session.ts";
+import { type Summary, stepsOf } from "../../packages/swarmctl/src/view-model/steps.ts";
 import type { ServiceSummary } from "../../packages/swarmctl/src/view-model/summaries.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { processWorkload } from "../lib/swarm/workload.ts";
@@ -55,6 +57,10 @@ async function act(action: Action): Promise<ActionPlan> {
   return plan;
 }
 
+function summaryOf({ steps }: ActionPlan): Summary | undefined {
+  return stepsOf(steps, "summary")[0];
+}
+
 function untilService(
   id: string,
   holds: (row: ServiceSummary) => boolean,
@@ -88,7 +94,9 @@ test("a crashing service is explained, shows its log, and recovers after a rollb
   );
   expect(await found.promise).toMatchObject({ task: "web.1", stream: "stdout" });
   stop();
-  expect((await act({ kind: "rollback", serviceId })).changes).toEqual(["environment (CRASH)"]);
+  expect((await act({ kind: "rollback", serviceId })).steps).toContainEqual(
+    expect.objectContaining({ kind: "change", name: "api" }),
+  );
   await untilService(
     serviceId,
     ({ health, rollout }) => health === "healthy" && rollout?.state === "rolled back",
@@ -113,18 +121,19 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
   const { reasons } = await session.until(({ problems }) => problems.rows.get(serviceId));
   expect(reasons).toMatchObject([{ why: "update paused until the canaries are promoted" }]);
   expect(held.rollout).toMatchObject({ updated: 1, outdated: 2 });
-  expect((await act({ kind: "promote", serviceId })).summary).toBe("Tasks: 2 to replace");
+  expect(summaryOf(await act({ kind: "promote", serviceId }))?.text).toBe("Tasks: 2 to replace");
   await untilHealthy(serviceId, 3);
   const { rows } = await mustSucceed(session.query("history", { serviceId }));
   expect(
-    (await act({ kind: "rollback", serviceId, revision: rows.at(-1)?.number ?? 0 })).summary,
+    summaryOf(await act({ kind: "rollback", serviceId, revision: rows.at(-1)?.number ?? 0 }))?.text,
   ).toBe("Tasks: 3 to replace");
   await untilService(
     serviceId,
     ({ health, image, rollout }) =>
       health === "healthy" && image.startsWith("none") && rollout?.outdated === 0,
   );
-  const { steps, warnings } = await act({ kind: "restart", serviceId });
+  const restart = await act({ kind: "restart", serviceId });
+  const [steps, warnings] = [summaryOf(restart)?.tasks ?? [], listWarnings(restart.steps)];
   expect(steps[0]?.action).toBe("replace");
   expect(warnings).toContain("api: the update pauses until its canaries are promoted");
 });
@@ -160,7 +169,7 @@ test("the session survives a restart of the manager, and drains its node", async
   swarm.local.manager.start();
   await session.until(({ connection }) => connection.state === "live");
   const [nodeId = ""] = session.mirror.nodes.rows.keys();
-  expect((await act({ kind: "drain", nodeId })).summary).toContain("without a node");
+  expect(summaryOf(await act({ kind: "drain", nodeId }))?.text).toContain("without a node");
   await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "drain");
   await act({ kind: "activate", nodeId });
   await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "active");
@@ -179,6 +188,6 @@ test("a rollback warns that it ends the backup schedule", async () => {
   const serviceId = await create("saved", script, "--replicas=0");
   const schedule = ["--backup=@daily", "--backup-command=true"];
   await swarm.local.mustCtl("service", "update", "-d", ...schedule, "saved");
-  const { warnings } = await mustSucceed(session.plan({ kind: "rollback", serviceId }));
-  expect(warnings.join()).toContain("will no longer be backed up");
+  const { steps } = await mustSucceed(session.plan({ kind: "rollback", serviceId }));
+  expect(listWarnings(steps).join()).toContain("will no longer be backed up");
 });

@@ -27,7 +27,6 @@ import { listFeatures } from "@swarmkit/spec/features";
 import { routesPolicy } from "@swarmkit/spec/gateway";
 import { findLeaderNeeds } from "@swarmkit/spec/pods";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
-import { toPrintable } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import type { ControlClient, ManagerRequest, ManagerResponse } from "../client/control-client.ts";
 import { ignoring, RpcError } from "../client/rpc-error.ts";
@@ -90,7 +89,7 @@ export async function submit<Name extends AdmittedRpc>(
 
 /** A lookup that only a warning needs must not keep the user from repairing a struggling swarm. */
 async function reviewWrite(
-  { client, tell }: Context,
+  { client, report }: Context,
   change: AdmittedChange,
   intent: Partial<ChangeIntent>,
 ): Promise<readonly Finding[]> {
@@ -99,7 +98,10 @@ async function reviewWrite(
   } catch (error) {
     if (!(error instanceof RpcError || error instanceof CliError)) throw error;
     const findings = await reviewHere(client, [change], intent, { skipsWarnings: true });
-    tell(`Warning: the change could not be checked for risks: ${toPrintable(error.message)}\n`);
+    report({
+      kind: "warning",
+      text: `the change could not be checked for risks: ${error.message}`,
+    });
     return findings;
   }
 }

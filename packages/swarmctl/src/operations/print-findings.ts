@@ -1,12 +1,12 @@
 import type { Finding } from "@swarmkit/proto/types";
-import { formatFinding } from "@swarmkit/spec/admission";
-import { toPrintable } from "../format/printable.ts";
+import { keepAction, readAction } from "@swarmkit/spec/text";
 import type { CommandContext } from "./command/context.ts";
 
-/** Prints the findings about a change that goes ahead. */
+/** Reports the findings about a change that goes ahead. */
 export function printFindings(
-  { tell }: Pick<CommandContext, "tell">,
-  findings: readonly Pick<Finding, "reason" | "remedy">[],
+  { report }: Pick<CommandContext, "report">,
+  findings: readonly (Pick<Finding, "reason" | "remedy"> & { readonly action?: unknown })[],
 ): void {
-  for (const finding of findings) tell(`Warning: ${toPrintable(formatFinding(finding))}\n`);
+  for (const { action, reason: text, remedy } of findings)
+    report({ kind: "warning", text, remedy, ...keepAction({ remedy, ...readAction(action) }) });
 }

@@ -5,13 +5,13 @@ import { adviseAcceptance, formatFinding, withIntent } from "@swarmkit/spec/admi
 import { readAction } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import { toPrintable } from "../format/printable.ts";
+import type { RiskStep } from "../view-model/steps.ts";
 import type { CommandContext } from "./command/context.ts";
-import { printFindings } from "./print-findings.ts";
 
 /** `risk` is the name that --accept-risk takes. */
 export type Risk = Pick<Finding, "reason" | "remedy" | "risk"> & { readonly action?: unknown };
 
-export type RiskContext = Pick<CommandContext, "acceptedRisks" | "confirm" | "onRisk" | "tell">;
+export type RiskContext = Pick<CommandContext, "acceptedRisks" | "confirm" | "report">;
 
 /** Whether the finding refuses a change only until the user consents. */
 export function needsConsent({ risk, severity }: Finding): boolean {
@@ -27,10 +27,7 @@ export async function confirmRisks(
   const { acceptedRisks = [], confirm } = context;
   const open = risks.filter(({ risk = "" }) => !acceptedRisks.includes(risk));
   const accepted = risks.filter((it) => !open.includes(it));
-  printFindings(
-    context,
-    accepted.map(({ reason }) => ({ reason, remedy: "" })),
-  );
+  for (const it of accepted) warnOf(context, it, it.reason);
   const [last, names] = [open.at(-1), [...new Set(open.map(({ risk = "" }) => risk))]];
   if (last === undefined) return acceptedRisks;
   if (confirm === undefined) {
@@ -38,7 +35,7 @@ export async function confirmRisks(
     const remedy = [last.remedy, adviseAcceptance(names)].filter(Boolean).join("; ");
     throw new CliError("failed", { what, why: last.reason, remedy, ...readAction(last.action) });
   }
-  printFindings(context, open);
+  for (const it of open) warnOf(context, it, formatFinding(it));
   if (await confirm(`Accept ${open.length === 1 ? "this risk" : "these risks"} to your data?`))
     return [...acceptedRisks, ...names];
   const remedy = `follow the advice above; ${adviseAcceptance(names)}`;
@@ -54,17 +51,23 @@ export function withConsent<Request extends object>(
 }
 
 /** For a change that fails. A warning would say that it has gone ahead. */
-export function tellRisks({ tell }: Pick<RiskContext, "tell">, risks: readonly Risk[]): void {
-  for (const it of risks) tell(`Risk: ${toPrintable(formatFinding(it))}\n`);
+export function tellRisks({ report }: Pick<RiskContext, "report">, risks: readonly Risk[]): void {
+  report(risks.map(toStep));
 }
 
 /** For a dry run, which needs no consent. */
 export function showRisks(context: RiskContext, risks: readonly Risk[]): void {
-  for (const finding of risks) {
-    const { risk = "" } = finding;
-    const isAccepted = context.acceptedRisks?.includes(risk) === true;
-    const remedy = isAccepted || context.onRisk ? "" : adviseAcceptance([risk]);
-    printFindings(context, [{ reason: formatFinding(finding), remedy }]);
-    context.onRisk?.(risk);
+  for (const it of risks) {
+    const { risk = "" } = it;
+    const remedy = context.acceptedRisks?.includes(risk) ? "" : adviseAcceptance([risk]);
+    warnOf(context, it, formatFinding({ reason: formatFinding(it), remedy }));
   }
+}
+
+function warnOf({ report }: RiskContext, risk: Risk, text: string): void {
+  report(toStep(risk), { tell: `Warning: ${toPrintable(text)}\n` });
+}
+
+function toStep({ action, reason, remedy, risk = "" }: Risk): RiskStep {
+  return { kind: "risk", name: risk, text: reason, remedy, ...readAction(action) };
 }

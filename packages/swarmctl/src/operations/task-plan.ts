@@ -24,6 +24,9 @@ import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { toPrintable } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
+import { listPlanWarnings, plannedTaskName, summarizePlan } from "../format/task-plan.ts";
+import { toLowerCase } from "../view-model/node-row.ts";
+import type { Step } from "../view-model/steps.ts";
 import { reviewHere, throwFirstError } from "./admission.ts";
 import type { CommandContext } from "./command/context.ts";
 import { findImageVolumes, type ImageVolume } from "./local-data/image-volumes.ts";
@@ -152,6 +155,20 @@ async function loadImageVolumes(
     }),
   );
   return (await Promise.all(found)).flat();
+}
+
+/** `hold` says why the update would pause, if the plan says that it does. */
+export function describeTaskPlan(plan: PlanChangesResponse, hold?: string): readonly Step[] {
+  const tasks = plan.tasks.map((task) => ({
+    action: toLowerCase(task.action),
+    task: plannedTaskName(task),
+    from: task.fromNode,
+    to: task.toNode,
+  }));
+  return [
+    ...listPlanWarnings(plan, hold).map((text): Step => ({ kind: "warning", text })),
+    { kind: "summary", text: summarizePlan(plan), tasks },
+  ];
 }
 
 export function toUpdate(

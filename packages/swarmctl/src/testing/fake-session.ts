@@ -14,6 +14,7 @@ import type {
   TaskConsole,
   ViewSession,
 } from "../view-model/session.ts";
+import type { Verdict } from "../view-model/steps.ts";
 import { ViewStore } from "../view-model/store.ts";
 import type { ViewUpdate } from "../view-model/summaries.ts";
 import { testNowMs } from "./builders.ts";
@@ -89,19 +90,23 @@ export class FakeSession implements ViewSession {
     const value: ActionPlan = {
       title: `Plan to ${action.kind}`,
       command: `swarmctl ${action.kind}`,
-      changes: [],
-      summary: "Tasks: 1 to move",
-      steps: [{ action: "move", task: "web.1", from: "a", to: "b" }],
-      warnings: ["web.1 has local data"],
+      steps: [
+        { kind: "warning", text: "web.1 has local data" },
+        {
+          kind: "summary",
+          text: "Tasks: 1 to move",
+          tasks: [{ action: "move", task: "web.1", from: "a", to: "b" }],
+        },
+      ],
       isDestructive: false,
       basis: "v1",
     };
     return { ok: true, value };
   }
 
-  async apply(action: Action, basis: string): Promise<Outcome<string>> {
+  async apply(action: Action, basis: string): Promise<Outcome<Verdict>> {
     this.#record(`apply ${JSON.stringify(action)} ${basis}`);
-    return { ok: true, value: "Applied" };
+    return { ok: true, value: { kind: "verdict", tone: "ok", text: "Applied" } };
   }
 
   followLogs({ id }: LogRequest, listener: LogListener): () => void {

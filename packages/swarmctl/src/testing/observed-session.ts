@@ -8,6 +8,7 @@ import type { CommandContext } from "../operations/command/context.ts";
 import { type LiveSession, openSession } from "../ui/session/live-session.ts";
 import { ViewMirror } from "../view-model/mirror.ts";
 import type { Outcome } from "../view-model/session.ts";
+import { type Step, stepsOf, toSentence } from "../view-model/steps.ts";
 
 export interface ObservedSession extends LiveSession {
   readonly mirror: ViewMirror;
@@ -60,4 +61,8 @@ export async function mustSucceed<Value>(pending: Promise<Outcome<Value>>): Prom
   const outcome = await pending;
   if (!outcome.ok) throw new Error(JSON.stringify(outcome.failure));
   return outcome.value;
+}
+
+export function listWarnings(steps: readonly Step[]): readonly string[] {
+  return stepsOf(steps, "note", "warning", "risk").map(toSentence);
 }

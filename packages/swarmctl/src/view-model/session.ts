@@ -2,12 +2,13 @@
 // All arguments and results survive JSON, except listeners and the console's bytes. No promise rejects.
 import type { Action } from "./actions.ts";
 import type { QueryName, QueryRequest, QueryResult } from "./queries.ts";
+import type { Step, Verdict } from "./steps.ts";
 import type { Reason, ViewUpdate } from "./summaries.ts";
 
 export interface Failure extends Reason {
   readonly what: string;
-  /** What a command has printed before it failed. */
-  readonly output?: string;
+  /** What a plan has reported before it failed, such as further errors. */
+  readonly steps?: readonly Step[];
   /** The last log lines of the task that has failed. */
   readonly log?: string;
 }
@@ -15,30 +16,15 @@ export interface Failure extends Reason {
 export type Outcome<Value> =
   { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly failure: Failure };
 
-export interface PlanStep {
-  readonly action: "start" | "replace" | "move" | "stop" | "wait";
-  readonly task: string;
-  /** Node names, or empty. */
-  readonly from: string;
-  readonly to: string;
-}
-
 export interface ActionPlan {
   /** Such as "Scale web from 2 to 5 replicas". */
   readonly title: string;
   /** The equivalent command line. */
   readonly command: string;
-  /** The settings that would change. */
-  readonly changes: readonly string[];
-  /** Such as "Tasks: 3 to start". */
-  readonly summary: string;
-  readonly steps: readonly PlanStep[];
-  readonly warnings: readonly string[];
+  readonly steps: readonly Step[];
   /** Whether it removes a service, or separates tasks from their data. */
   readonly isDestructive: boolean;
-  /** The names of the risks to data that applying the plan accepts. */
-  readonly risks?: readonly string[];
-  /** Identifies the configuration that was planned against. */
+  /** Identifies the configuration that was planned against, and the risks that applying the plan accepts. */
   readonly basis: string;
 }
 
@@ -114,10 +100,10 @@ export interface ViewSession {
   /** Changes nothing. */
   plan(action: Action): Promise<Outcome<ActionPlan>>;
   /**
-   * Resolves with a message once the managers have accepted the change, or once a command has finished. Fails if the
-   * configuration is no longer the plan's `basis`, because the user has then confirmed something else.
+   * Fails if the configuration is no longer the plan's `basis`, because the user has then confirmed something else.
+   * With `onStep`, it follows the change to its outcome. Otherwise, it resolves once the managers have accepted it.
    */
-  apply(action: Action, basis: string, onOutput?: (text: string) => void): Promise<Outcome<string>>;
+  apply(action: Action, basis: string, onStep?: (step: Step) => void): Promise<Outcome<Verdict>>;
   /** Returns a stop function. */
   followLogs(request: LogRequest, listener: LogListener): () => void;
   /** Includes removed tasks, cron runs and hooks. The lines arrive task by task. Returns a stop function. */

@@ -14,7 +14,7 @@ export const clusterLeave: AnyCommand = defineCommand<Flags>({
   flags: {
     force: { kind: "switch", short: "f", summary: "leave even if this node is a manager" },
   },
-  async run({ client, tell, timeoutMs = timeoutMsMax, write }, { flags }) {
+  async run({ client, report, tell, timeoutMs = timeoutMsMax, write }, { flags }) {
     const request = { force: flags.force === true };
     const { isManager, nodeId, releasedStacks } = await client
       .leaveSwarm(request, timeoutMs)
@@ -27,7 +27,7 @@ export const clusterLeave: AnyCommand = defineCommand<Flags>({
       remedy:
         "before you run it, check that its data has not moved to another host, and is not in an anonymous volume",
     }));
-    printFindings({ tell }, warnings);
+    printFindings({ report }, warnings);
     if (nodeId === "") return;
     const demotion = isManager ? `'swarmctl node demote ${nodeId}' on another manager, then ` : "";
     tell(`The node is listed as DOWN until you run ${demotion}'swarmctl node remove ${nodeId}'.\n`);

@@ -22,10 +22,13 @@ import { printFindings } from "../../operations/print-findings.ts";
 export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",
   flags: {},
-  async run({ client, nowMs, tell, widthMax, write }) {
+  async run({ client, nowMs, report, tell, widthMax, write }) {
     const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
     const isDisabled = serviceId === "" && routes.length > 0;
-    printFindings({ tell }, await readSwarm(client, (state) => findDownProxies(state, isDisabled)));
+    printFindings(
+      { report },
+      await readSwarm(client, (state) => findDownProxies(state, isDisabled)),
+    );
     if (serviceId === "") return write("Gateway: disabled\n");
     await checkNotHidden(client, "the gateway's status", ["deployer"]);
     const { service } = await client.call("GetService", { serviceId });

@@ -6,6 +6,7 @@ import { toPrintable } from "../../format/printable.ts";
 import { helpStyle } from "../../format/style.ts";
 import { connectLater } from "../../operations/command/connect-later.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { printSteps } from "../../operations/command/print-steps.ts";
 import type { World } from "../../operations/command/world.ts";
 import { adaptComposeLine } from "../project/compose-habits.ts";
 import { expandShortNames } from "../project/short-names.ts";
@@ -72,6 +73,7 @@ async function runCommand(
       widthMax: world.outputs.stdout.isTerminal ? world.columns : Infinity,
       findPlace: () => findPlace(globals, world),
       tell: screen.tell,
+      report: printSteps(screen),
       nowMs: world.now(),
       timeoutMs: globals.timeout,
       resolvesNames: globals.noResolve !== true,

@@ -23,7 +23,7 @@ import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { specsOf } from "../../stack/history/judge-revisions.ts";
 import { offerLoans } from "../../stack/loans/offer-loans.ts";
 import { findReverts } from "../../stack/plan/find-reverts.ts";
-import { formatLines, formatPlan, isUpToDate } from "../../stack/plan/format-plan.ts";
+import { describePlan, formatLines, formatPlan, isUpToDate } from "../../stack/plan/format-plan.ts";
 import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 import { describeScope } from "../../stack/project/select-services.ts";
@@ -138,11 +138,12 @@ export async function showPlan(
     !context.confirm && known.some(({ risk = "" }) => !context.acceptedRisks?.includes(risk));
   const isLeftToLastLine = (isOnOneTerminal(context) || isRefused) && isUpToDate(plan);
   if ((flags.quiet !== true && !isLeftToLastLine) || isPlan)
-    context.write(
-      formatPlan(plan) +
+    context.report(describePlan(plan), {
+      write:
+        formatPlan(plan) +
         formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles?.lines) : []),
-      planStyle,
-    );
+      style: planStyle,
+    });
   if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
   const canCancel = isPlan || (flags.yes !== true && context.confirm !== undefined);
   const anonymous = await findDiscards(context, listReplacements(prepared), { canCancel });

@@ -97,7 +97,10 @@ async function removeStacks(
   };
   const remove = async (): Promise<void> => {
     // Until the leases were taken, a deployment could still add objects.
-    const current = await findParts({ ...context, tell: () => undefined }, [...parts.keys()]);
+    const current = await findParts(
+      { ...context, report: () => undefined, tell: () => undefined },
+      [...parts.keys()],
+    );
     await removeParts(context, [...current.values()].flat(), {
       isQuiet: false,
       waits,

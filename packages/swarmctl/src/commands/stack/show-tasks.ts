@@ -7,7 +7,7 @@ import { toPrintable } from "../../format/printable.ts";
 import { formatTaskPlan } from "../../format/task-plan.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
-import { loadCheckedPlan } from "../../operations/task-plan.ts";
+import { describeTaskPlan, loadCheckedPlan } from "../../operations/task-plan.ts";
 import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { listRequests, withoutPlainData } from "../../stack/check/validate-changes.ts";
 
@@ -30,7 +30,8 @@ export async function showStackTasks(
       isReviewed: true,
     });
     // A stack that is up to date may still have tasks that find no node.
-    if (isChange || tasks.tasks.length > 0) context.write(formatTaskPlan(tasks));
+    if (isChange || tasks.tasks.length > 0)
+      context.report(describeTaskPlan(tasks), { write: formatTaskPlan(tasks) });
     exitAsFlagged(flags, tasks);
   } catch (error) {
     // The rest of the plan is valid, and scripts have relied on it since before managers could plan tasks.

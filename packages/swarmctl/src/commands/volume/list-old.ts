@@ -112,7 +112,7 @@ async function loadOldCopies(
   const all = await readLocalData(client, listDisplaced);
   const copies = all.filter(({ nodeId }) => nodeId === (only?.id ?? nodeId));
   // The list includes the copies on nodes that cannot be asked, so the notes about those do not apply.
-  const quiet = { ...context, tell: () => undefined };
+  const quiet = { ...context, report: () => undefined, tell: () => undefined };
   const hasVolumes = copies.some(({ kind }) => kind === "volume");
   const volumes = hasVolumes ? await loadLocalVolumes(quiet, wanted) : [];
   const listed = copies.map(async ({ hostname, ...copy }): Promise<ListedCopy> => {

@@ -11,8 +11,8 @@ export const directory = "/project";
 export function confine(
   parent: CommandContext,
   files: Readonly<Record<string, string>>,
-  { tell, write }: Pick<CommandContext, "tell" | "write">,
 ): CommandContext {
+  const { conclude, report, tell, write } = parent;
   const texts = new Map(Object.entries(files));
   const read = async (path: string, kind: InputKind): Promise<Uint8Array> => {
     const name = path === "-" ? path : posix.relative(directory, posix.resolve(directory, path));
@@ -46,7 +46,8 @@ export function confine(
     widthMax: Infinity,
     resolvesNames: true,
     acceptedRisks: parent.acceptedRisks,
-    onRisk: parent.onRisk,
+    report,
+    conclude,
     terminal: undefined,
     confirm: undefined,
     showTop: undefined,

@@ -15,7 +15,7 @@ import type { Change } from "../../ui/session/changes.ts";
 import type { ProjectAction } from "../../view-model/areas/project.ts";
 import { listPlannedSpecs, listRemoved, showPlan, stackDeploy } from "../stack/deploy.ts";
 import { needsDirectory } from "./confined-context.ts";
-import { capture, toSteps } from "./run-command.ts";
+import { runConfined, toSteps } from "./run-command.ts";
 
 const composeFile = "compose.yaml";
 /** A short file can use one large variable many times, and all users share the server's memory. */
@@ -35,7 +35,8 @@ export async function prepareProjectAction(
       why: "the viewer role may not change anything",
       remedy: "ask an administrator",
     });
-  await capture(context, files, (own) => checkSelfContained(own, stack), false);
+  const silent = { ...context, report: () => undefined, tell: () => undefined };
+  await runConfined(silent, files, (own) => checkSelfContained(own, stack));
   let judged: Pick<Change, "isDestructive" | "resolved"> = {};
   const review = async (own: CommandContext): Promise<void> => {
     const dry = { file: [composeFile], strict: true, prune, dryRun: true };
@@ -52,11 +53,10 @@ export async function prepareProjectAction(
       };
     });
   };
-  const fields = await capture(context, files, review, true);
+  await runConfined(context, files, review);
   return {
     title: `Deploy stack ${stack}`,
     message: `Deployed stack ${stack}`,
-    fields,
     ...judged,
     ...toSteps(context, call, "Applies this plan, and waits for the services"),
   };

@@ -1,17 +1,20 @@
-import { CliError } from "../../base/errors.ts";
-import { toCliError } from "../../client/report-error.ts";
+// Runs a command for the page, in a confined context.
+import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, flagName } from "../../operations/command/define-command.ts";
 import type { Change } from "../../ui/session/changes.ts";
-import type { Failure } from "../../view-model/session.ts";
+import { type Step, stepsOf } from "../../view-model/steps.ts";
 import { confine, directory } from "./confined-context.ts";
+
+type FlagValue = string | boolean | readonly string[];
 
 interface Invocation {
   readonly command: AnyCommand;
   readonly name: string;
-  readonly subject: string;
+  /** The command's arguments. */
+  readonly subject: string | readonly string[];
   /** A flag that is empty or false is omitted. */
-  readonly flags?: Readonly<Record<string, string | boolean>>;
+  readonly flags?: Readonly<Record<string, FlagValue>>;
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -20,14 +23,13 @@ export function toSteps(
   call: Invocation,
   summary: string,
 ): Pick<Change, "apply" | "plan" | "words"> {
-  const flags = Object.entries(call.flags ?? {}).flatMap(([key, value]) =>
-    value === true ? flagName(key) : value ? [flagName(key), value] : [],
+  const flags = listFlags(call).flatMap(([key, texts]) =>
+    texts === true ? flagName(key) : texts.flatMap((text) => [flagName(key), text]),
   );
   return {
-    words: [...call.name.split(" "), ...flags, call.subject],
+    words: [...call.name.split(" "), ...flags, ...[call.subject].flat()],
     plan: async () => summary,
-    apply: (onOutput) =>
-      run(confine(context, call.files ?? {}, { tell: onOutput, write: onOutput }), call),
+    apply: () => run(context, call),
   };
 }
 
@@ -35,43 +37,54 @@ export function toSteps(
 export async function dryRun(
   context: CommandContext,
   call: Invocation,
-): Promise<{ readonly fields: readonly string[]; readonly resolved: string }> {
-  const dry = { ...call, flags: { ...call.flags, dryRun: true } };
-  const fields = await capture(context, call.files ?? {}, (own) => run(own, dry), true);
-  return { fields, resolved: fields.filter((line) => /^[-+~] /.test(line)).join() };
+): Promise<{ readonly resolved: string }> {
+  const changes: Step[] = [];
+  const report: CommandContext["report"] = (steps) => {
+    changes.push(...stepsOf([steps].flat(), "change"));
+    context.report(steps);
+  };
+  await run({ ...context, report }, { ...call, flags: { ...call.flags, dryRun: true } });
+  return { resolved: JSON.stringify(changes) };
 }
 
-/** Returns the lines of standard output. A failure carries the diagnostics, which can name further errors. */
-export async function capture(
+/** `files` has the texts that the user has entered. The user has never seen their directory, so no error names it. */
+export async function runConfined<Result>(
   context: CommandContext,
   files: Readonly<Record<string, string>>,
-  work: (context: CommandContext) => Promise<void>,
-  passesNotes: boolean,
-): Promise<readonly string[]> {
-  const [written, told]: [string[], string[]] = [[], []];
-  const outputs = { write: (it: string) => written.push(it), tell: (it: string) => told.push(it) };
-  await work(confine(context, files, outputs)).catch((error: unknown) => {
-    const { kind, parts } = toCliError(error, "the plan");
-    const failure: Failure = {
-      ...parts,
-      what: parts.what.replaceAll(`${directory}/`, ""),
-      output: told.join(""),
-    };
-    throw new CliError(kind, failure);
+  work: (context: CommandContext) => Promise<Result>,
+): Promise<Result> {
+  return await work(confine(context, files)).catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    const what = error.parts.what.replaceAll(`${directory}/`, "");
+    throw new CliError(error.kind, { ...error.parts, what }, { cause: error.cause });
   });
-  // The user has not seen the names of these files.
-  const notes = told.filter((text) => !text.startsWith("Using compose.yaml"));
-  if (passesNotes) for (const text of notes) context.tell(text);
-  return written.join("").split("\n").filter(Boolean);
 }
 
-function run(context: CommandContext, { command, flags = {}, subject }: Invocation): Promise<void> {
-  const values = Object.entries(flags)
-    .filter(([, value]) => value)
-    .map(([key, value]) => [key, command.flags[key]?.kind === "list" ? [value] : value]);
-  return command.run(context, {
-    names: [subject],
-    more: command.argument ? [] : [subject],
-    flags: Object.fromEntries(values),
+async function run(context: CommandContext, call: Invocation): Promise<void> {
+  const { command, files = {}, subject } = call;
+  const words = [subject].flat();
+  const [first = "", ...rest] = words;
+  const flags = Object.fromEntries(
+    listFlags(call).map(([key, texts]) => [key, texts === true || parseFlag(command, key, texts)]),
+  );
+  const isVariadic = command.argument?.isVariadic === true;
+  const more = isVariadic ? [] : command.argument ? rest : words;
+  await runConfined(context, files, (own) =>
+    command.run(own, { names: isVariadic ? [first, ...rest] : [first], more, flags }),
+  );
+}
+
+function listFlags({ flags = {} }: Invocation): (readonly [string, true | readonly string[]])[] {
+  return Object.entries(flags).flatMap(([key, value]) => {
+    const texts = typeof value === "boolean" ? value : [value].flat().filter(Boolean);
+    return texts === true || (texts && texts.length > 0) ? [[key, texts] as const] : [];
   });
+}
+
+function parseFlag({ flags }: AnyCommand, key: string, texts: readonly string[]): unknown {
+  const flag = flags[key];
+  if (flag === undefined || flag.kind === "switch") throw new Error(`${key} takes no value`);
+  const parsed = flag.kind === "list" ? flag.parse(texts, texts) : flag.parse(texts[0] ?? "");
+  if (!parsed.ok) throw usageError(`invalid ${flagName(key)}`, parsed.why, parsed.remedy);
+  return parsed.value;
 }

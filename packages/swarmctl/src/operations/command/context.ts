@@ -1,10 +1,19 @@
 import type { ControlClient } from "../../client/control-client.ts";
 import type { ManagerPlace } from "../../client/ssh/manager-place.ts";
 import type { Style } from "../../format/style.ts";
+import type { Step, Verdict } from "../../view-model/steps.ts";
 import type { Terminal, World } from "./world.ts";
 
 /** Returns a line for stderr, or "". `error` is what the command has thrown, if anything. */
 export type LastLine = (error: unknown) => Promise<string>;
+
+/** `error` is what the operation has thrown, if anything. */
+export type Judge = (error: unknown) => Promise<Verdict | undefined>;
+
+/** The text for stdout or stderr that stands for some steps. Without any step, it is meant only for a terminal. */
+export type Printed = ({ readonly write: string } | { readonly tell: string }) & {
+  readonly style?: Style;
+};
 
 /** The terminal behind stderr. Its size is the current one. */
 export interface LiveTerminal extends Terminal {
@@ -42,6 +51,11 @@ export interface CommandContext
   readonly resolvesNames: boolean;
   /** The values of --accept-risk. */
   readonly acceptedRisks?: readonly string[] | undefined;
-  /** Set by a user interface that asks for consent with the plan. Receives the name of each risk in that plan. */
-  readonly onRisk?: ((name: string) => void) | undefined;
+  /**
+   * Reports what an operation plans, does or has found, so that every user interface can show it. A terminal prints a
+   * message or a progress line on stderr, unless `printed` gives its text.
+   */
+  readonly report: (steps: Step | readonly Step[], printed?: Printed) => void;
+  /** Sets how the operation's verdict is found, even after an error. Undefined if none is shown, as in a pipe. */
+  readonly conclude?: ((judge: Judge) => void) | undefined;
 }

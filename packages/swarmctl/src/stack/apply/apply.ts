@@ -373,7 +373,7 @@ class Deployment {
     const { input, compose } = this.#prepared;
     const present = await loadPresent(this.#context, input.stack.name);
     // Warnings were shown with the first plan.
-    const quiet = { ...this.#context, tell: () => undefined };
+    const quiet = { ...this.#context, report: () => undefined, tell: () => undefined };
     try {
       this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
       // Services that were new together in the first plan can now look like a writer that joins another.

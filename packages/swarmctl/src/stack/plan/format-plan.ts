@@ -1,5 +1,6 @@
 // Formats a plan, with one line per change.
 import { toPrintable } from "../../format/printable.ts";
+import type { ChangeStep, Step } from "../../view-model/steps.ts";
 import { nameOf } from "../present.ts";
 import type { DataStep } from "./data-plan.ts";
 import type { NetworkStep } from "./network-plan.ts";
@@ -48,6 +49,18 @@ export function formatPlan(plan: StackPlan): string {
   }
   if (changes.length === 0) return `Stack ${plan.stack} is up to date\n`;
   return kept === 0 ? text : `${text}${kept} unchanged\n`;
+}
+
+const effects = { "+": "create", "~": "update", "-": "remove" } as const;
+
+export function toChangeSteps(lines: readonly Line[]): readonly ChangeStep[] {
+  return lines.flatMap(([sign, type, name, remark]) =>
+    sign === "=" ? [] : { kind: "change", effect: effects[sign], type, name, remark },
+  );
+}
+
+export function describePlan(plan: StackPlan): readonly Step[] {
+  return toChangeSteps(toLines(plan));
 }
 
 export function formatLines(lines: readonly Line[]): string {

@@ -3,79 +3,73 @@
 import { hash } from "node:crypto";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
+import { toCliError } from "../../client/report-error.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
-import { listPlanWarnings, plannedTaskName, summarizePlan } from "../../format/task-plan.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
+import { describeTaskPlan } from "../../operations/task-plan.ts";
 import { type Action, isCommand } from "../../view-model/actions.ts";
-import { toLowerCase } from "../../view-model/node-row.ts";
-import type { ActionPlan } from "../../view-model/session.ts";
+import type { ActionPlan, Failure } from "../../view-model/session.ts";
+import { type Step, stepsOf, type Verdict } from "../../view-model/steps.ts";
 import { type Change, prepareServiceChange, type SessionContext, stalePlan } from "./changes.ts";
 import { prepareNodeChange } from "./node-changes.ts";
-import { withNotes } from "./scope.ts";
 import { prepareStackRollback } from "./stack-changes.ts";
-
-/** Bounds what a slow page can leave queued, because a command cannot wait for it. */
-const outputLengthMax = 256 * 1024;
+import { withSteps } from "./step-stream.ts";
 
 export async function planAction(context: SessionContext, action: Action): Promise<ActionPlan> {
-  const notes: string[] = [];
-  const risks: string[] = [];
-  const onRisk = (name: string): void => void risks.push(name);
-  const { basis, change } = await prepare({ ...withNotes(context, notes), onRisk }, action);
-  const plan = await change.plan().catch((error: unknown) => {
-    if (!(error instanceof CliError && isUnknownCall(error.cause))) throw error;
-    notes.push(error.message);
-    return "The effect on the tasks is unknown";
+  const steps: Step[] = [];
+  const own = withSteps(context, (step) => {
+    if (step.kind !== "progress" && step.kind !== "verdict") steps.push(step);
   });
-  const names = [...new Set(risks)];
-  const accepting = names.flatMap((it) => ["--accept-risk", it]);
-  const head = {
-    title: change.title,
-    command: formatShellLine(["swarmctl", ...accepting, ...change.words]),
-    changes: change.fields ?? [],
-    isDestructive: change.isDestructive === true || names.length > 0,
-    ...(names.length > 0 && { risks: names }),
-    // Whoever applies the plan has accepted the risks that it has shown, and no others.
-    basis: [basis, ...names].join("\n"),
-  };
-  if (typeof plan === "string") return { ...head, summary: plan, steps: [], warnings: notes };
-  return {
-    ...head,
-    isDestructive: head.isDestructive || plan.losesData,
-    summary: summarizePlan(plan),
-    steps: plan.tasks.map((task) => ({
-      action: toLowerCase(task.action),
-      task: plannedTaskName(task),
-      from: task.fromNode,
-      to: task.toNode,
-    })),
-    warnings: [...notes, ...listPlanWarnings(plan, change.hold)],
-  };
+  try {
+    const { basis, change } = await prepare(own, action);
+    const plan = await change.plan().catch((error: unknown) => {
+      if (!(error instanceof CliError && isUnknownCall(error.cause))) throw error;
+      own.report({ kind: "warning", text: error.message });
+      return "The effect on the tasks is unknown";
+    });
+    if (typeof plan !== "string") own.report(describeTaskPlan(plan, change.hold));
+    else if (stepsOf(steps, "summary").length === 0) own.report({ kind: "summary", text: plan });
+    const risks = [...new Set(stepsOf(steps, "risk").map(({ name }) => name))];
+    const accepting = risks.flatMap((it) => ["--accept-risk", it]);
+    const losesData = risks.length > 0 || (typeof plan !== "string" && plan.losesData);
+    return {
+      title: change.title,
+      command: formatShellLine(["swarmctl", ...accepting, ...change.words]),
+      steps: [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()],
+      isDestructive: change.isDestructive === true || losesData,
+      // Whoever applies the plan has accepted the risks that it has shown, and no others.
+      basis: [basis, ...risks].join("\n"),
+    };
+  } catch (error) {
+    const { kind, parts } = toCliError(error, "the plan");
+    const failure: Failure = { ...parts, steps: stepsOf(steps, "error", "risk", "warning") };
+    throw new CliError(kind, failure);
+  }
 }
 
 export async function applyAction(
   context: SessionContext,
   action: Action,
   planned: string,
-  onOutput: (text: string) => void = () => undefined,
-): Promise<string> {
-  const notes: string[] = [];
+  onStep: (step: Step) => void = () => undefined,
+): Promise<Verdict> {
   const [digest, ...acceptedRisks] = planned.split("\n");
-  const own = { ...withNotes(context, notes), acceptedRisks, confirm: undefined };
+  const shown = new Set<string>();
+  let isPrepared = false;
+  let verdict: Verdict | undefined;
+  const own = withSteps({ ...context, acceptedRisks, confirm: undefined }, (step) => {
+    if (!isPrepared) shown.add(JSON.stringify(step));
+    else if (step.kind === "verdict") verdict = step;
+    else if (!shown.has(JSON.stringify(step))) onStep(step);
+  });
   const { basis, change, noun } = await prepare(own, action);
   if (basis !== digest) throw stalePlan(noun);
-  // The plan has shown the notes so far.
-  const shownCount = notes.length;
-  let lengthLeft = outputLengthMax;
-  await change.apply((text) => {
-    if (text === "" || lengthLeft < 0) return;
-    lengthLeft -= text.length;
-    onOutput(lengthLeft < 0 ? "The rest of the output is omitted\n" : text);
+  isPrepared = true;
+  await change.apply().catch((error: unknown) => {
+    if (verdict) onStep(verdict);
+    throw error;
   });
-  return [
-    change.message,
-    ...notes.slice(shownCount).filter((note) => notes.indexOf(note) >= shownCount),
-  ].join("; ");
+  return verdict ?? { kind: "verdict", tone: "ok", text: change.message };
 }
 
 interface Prepared {
@@ -88,14 +82,11 @@ interface Prepared {
 /** The basis ignores status changes, which are constant in a service that needs attention. */
 async function prepare(context: SessionContext, action: Action): Promise<Prepared> {
   if (isCommand(action)) {
-    const noun = action.kind === "deploy" ? "stack or an image's tag" : "secret";
+    const noun = action.kind === "deploy" ? "stack or an image's tag" : "swarm";
     return toPrepared(noun, await context.prepareCommand(context, action));
   }
   if ("stack" in action)
-    return toPrepared(
-      "stack",
-      await prepareStackRollback(context, action.stack, action.revision ?? 0),
-    );
+    return toPrepared("stack", await prepareStackRollback(context, action.stack, action.revision));
   if ("nodeId" in action) {
     const node = await findNode(context, action.nodeId);
     const { annotations, availability } = node.spec;
@@ -117,5 +108,9 @@ async function prepare(context: SessionContext, action: Action): Promise<Prepare
 
 /** The basis is a digest, so that it fits in a message from the page. */
 function toPrepared(noun: string, change: Change, ...state: readonly unknown[]): Prepared {
-  return { noun, change, basis: hash("sha256", JSON.stringify([state, change.resolved])) };
+  return {
+    noun: change.noun ?? noun,
+    change,
+    basis: hash("sha256", JSON.stringify([state, change.resolved])),
+  };
 }

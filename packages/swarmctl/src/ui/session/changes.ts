@@ -14,7 +14,7 @@ import { findChange } from "../../cli/service-settings/table.ts";
 import { serviceName } from "../../format/names.ts";
 import { submit } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { findChanges } from "../../operations/diff/find-changes.ts";
+import { toServiceChange } from "../../operations/diff/service-change.ts";
 import { isPlainJob } from "../../operations/job/find-runs.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { forceUpdate, isSameSpec } from "../../operations/service/change-spec.ts";
@@ -38,19 +38,21 @@ const canaryHold = "the update pauses until its canaries are promoted";
 interface Steps {
   /** Returns a summary instead if the managers have no dry run for the request. */
   readonly plan: () => Promise<CheckedPlan | string>;
-  readonly apply: (onOutput: (text: string) => void) => Promise<unknown>;
+  readonly apply: () => Promise<unknown>;
 }
 
+/** The steps that are reported while a change is prepared are part of its plan. */
 export interface Change extends Steps {
   readonly title: string;
   /** Shown once the change is accepted. */
   readonly message: string;
   /** The arguments of the equivalent command. */
   readonly words: readonly string[];
-  readonly fields?: readonly string[];
   /** Why the update would pause, if the plan says that it does. */
   readonly hold?: string;
   readonly isDestructive?: boolean;
+  /** Completes "the … was modified after the plan was made". */
+  readonly noun?: string;
   /** The result of a lookup, which must be the same when the change is applied. */
   readonly resolved?: string;
 }
@@ -181,15 +183,16 @@ async function edit(
       "enter another value, or restart the service",
     );
   if (isUpdatePaused(service))
-    context.tell(
-      `The last update of ${name} is paused. Its other changes are deployed with this one.`,
-    );
+    context.report({
+      kind: "warning",
+      text: `The last update of ${name} is paused. Its other changes are deployed with this one.`,
+    });
   warnOfStack(context, service);
+  context.report(toServiceChange(service.spec, spec));
   return {
     title: `Change the ${noun} of ${name}`,
     message: `Updating ${name}`,
     words: ["service", "update", ...words, name],
-    fields: findChanges(service.spec, spec).fields,
     resolved: spec.task.container?.image ?? "",
     ...(readPolicy(canaryPolicy, spec).amount > 0 && { hold: canaryHold }),
     ...update(context, service, change),
@@ -199,7 +202,7 @@ async function edit(
 function remove(context: CommandContext, service: Service): Change {
   const name = serviceName(service);
   const request = { serviceId: service.id };
-  context.tell(describeRemoval(service));
+  context.report({ kind: "warning", text: describeRemoval(service) });
   warnOfStack(context, service);
   return {
     title: `Remove ${name}`,
@@ -222,16 +225,20 @@ export function describeRemoval(service: Service): string {
   return `Removing ${serviceName(service)} deletes its containers, and the anonymous volumes that it does not keep. ${kept}`;
 }
 
-function warnOfStack({ tell }: CommandContext, service: Service): void {
+function warnOfStack({ report }: CommandContext, service: Service): void {
   const stack = stackOf(service);
   if (stack !== undefined)
-    tell(
-      `The next deployment of stack ${stack} reverts this, unless you also change its Compose file.`,
-    );
+    report({
+      kind: "warning",
+      text: `The next deployment of stack ${stack} reverts this, unless you also change its Compose file.`,
+    });
 }
 
 /** A deployment runs in its client and holds no lock, so only the state of the services shows it. */
-async function warnOfDeployment({ client, tell }: CommandContext, service: Service): Promise<void> {
+async function warnOfDeployment(
+  { client, report }: CommandContext,
+  service: Service,
+): Promise<void> {
   const stack = stackOf(service);
   if (stack === undefined) return;
   const { services } = await client.call("ListServices", {
@@ -243,9 +250,10 @@ async function warnOfDeployment({ client, tell }: CommandContext, service: Servi
       (findHoldReason(other) === "hook" || (other.id !== service.id && isUpdateUnderWay(other))),
   );
   if (busy !== undefined)
-    tell(
-      `A deployment of stack ${stack} appears to be running: ${serviceName(busy)} is being updated. This change can conflict with it, so wait until it has finished.`,
-    );
+    report({
+      kind: "warning",
+      text: `A deployment of stack ${stack} appears to be running: ${serviceName(busy)} is being updated. This change can conflict with it, so wait until it has finished.`,
+    });
 }
 
 async function scale(context: CommandContext, service: Service, replicas: number): Promise<Change> {
@@ -266,8 +274,7 @@ async function scale(context: CommandContext, service: Service, replicas: number
       : { plan: () => loadCheckedPlan(context, []), apply: async () => undefined };
   const aligning: Steps = {
     plan: async () => `The running version is scaled to ${target}`,
-    apply: async (onOutput) =>
-      await stepsFrom(await alignHeldCount(context, service, replicas)).apply(onOutput),
+    apply: async () => await stepsFrom(await alignHeldCount(context, service, replicas)).apply(),
   };
   return {
     title: `Scale ${name} from ${inForce ?? replicated?.replicas ?? replicatedJob?.totalCompletions} to ${target}`,
@@ -280,11 +287,11 @@ async function scale(context: CommandContext, service: Service, replicas: number
 
 async function rollBack(context: CommandContext, service: Service): Promise<Change> {
   const name = serviceName(service);
+  context.report(toServiceChange(service.spec, service.previousSpec ?? service.spec));
   return {
     title: `Roll back ${name}`,
     message: `Rolling back ${name}`,
     words: ["service", "rollback", name],
-    fields: findChanges(service.spec, service.previousSpec ?? service.spec).fields,
     plan: () => loadCheckedPlan(context, [{ updateService: toRollback(service) }]),
     apply: () => submit(context, "UpdateService", toRollback(service)),
   };
@@ -298,11 +305,11 @@ async function restore(
   const name = serviceName(service);
   const target = await findTarget(context, service, revision);
   const request = toRestore(service, target);
+  context.report(toServiceChange(service.spec, request.spec ?? service.spec));
   return {
     title: `Roll back ${name} to revision ${revision}`,
     message: `Rolling back ${name} to revision ${revision}`,
     words: ["service", "rollback", "--to", String(revision), name],
-    fields: findChanges(service.spec, request.spec ?? service.spec).fields,
     plan: () => loadCheckedPlan(context, [{ restoreService: request }]),
     apply: () => restoreService(context, service, target),
   };

@@ -5,6 +5,7 @@ import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { fakeClient, type Handlers } from "../../testing/fake-client.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import {
+  listWarnings,
   mustSucceed,
   type ObservedSession,
   observeSession,
@@ -108,9 +109,11 @@ test.each(["usage", "events", "routes"] as const)("an older manager has no %s", 
 test("an older manager cannot plan an action, but applies it", async () => {
   const session = await open();
   const action = { kind: "scale", serviceId, replicas: 3 } as const;
-  const { basis, warnings } = await mustSucceed(session.plan(action));
-  expect(warnings).toEqual([expect.stringContaining("the leader cannot compute plans")]);
-  expect(await mustSucceed(session.apply(action, basis))).toBe("Scaling web to 3 replicas");
+  const { basis, steps } = await mustSucceed(session.plan(action));
+  expect(listWarnings(steps)).toEqual([expect.stringContaining("the leader cannot compute plans")]);
+  expect(await mustSucceed(session.apply(action, basis))).toMatchObject({
+    text: "Scaling web to 3 replicas",
+  });
   expect(await session.plan({ ...action, replicas: -1 })).toMatchObject({
     failure: { why: "-1 is not a replica count" },
   });
@@ -208,8 +211,8 @@ test.each([
       { kind: "restart", serviceId },
       { kind: "label", nodeId: "nodeaid", set: ["k=n"], remove: [] },
     ] as const) {
-      const { isDestructive, warnings } = await mustSucceed(session.plan(change));
-      expect([isDestructive, warnings[0]]).toEqual([
+      const { isDestructive, steps } = await mustSucceed(session.plan(change));
+      expect([isDestructive, listWarnings(steps)[0]]).toEqual([
         warning !== undefined,
         warning && expect.stringMatching(warning),
       ]);
@@ -227,8 +230,8 @@ test("actions respect a deployment that waits for a hook", async () => {
   const session = await open(
     fakeCluster({ services: [inStack("web", true), inStack("db", false)] }),
   );
-  const { warnings } = await mustSucceed(session.plan({ kind: "scale", serviceId, replicas: 3 }));
-  expect(warnings[0]).toContain("stack s appears to be running: s_db");
+  const { steps } = await mustSucceed(session.plan({ kind: "scale", serviceId, replicas: 3 }));
+  expect(listWarnings(steps)[0]).toContain("stack s appears to be running: s_db");
   expect(await session.plan({ kind: "restart", serviceId })).toMatchObject({
     failure: { remedy: expect.stringContaining("swarmctl stack deploy") },
   });

@@ -66,8 +66,8 @@ export async function openSession(
     query: (name, request) =>
       attempt(`the ${name} request`, () => queries[name](current(), request, user)),
     plan: (action) => act("the plan", () => planAction(current(), action)),
-    apply: (action, basis, onOutput) =>
-      act("the change", () => applyAction(current(), action, basis, onOutput)),
+    apply: (action, basis, onStep) =>
+      act("the change", () => applyAction(current(), action, basis, onStep)),
     followLogs: (request, listener) => streamLogs(context, store, request, listener),
     searchLogs: (request, listener) => streamSearch(context, store, request, listener),
     openConsole(request, listener) {

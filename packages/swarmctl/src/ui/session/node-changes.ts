@@ -25,11 +25,11 @@ export async function prepareNodeChange(
   if (action.kind === "label") return label(context, node, action);
   if (action.kind === "drain") return await drain(context, node, action.movesVolumes);
   const name = nodeName(node);
+  reportAvailability(context, node, "active");
   return {
     title: `Activate ${name}`,
     message: `Activated ${name}`,
     words: ["node", "activate", name],
-    fields: [`availability ${node.spec.availability.toLowerCase()} → active`],
     ...update(context, node, { ...node.spec, availability: "ACTIVE" }),
   };
 }
@@ -60,19 +60,24 @@ async function drain(
     node.spec.availability === "DRAIN" &&
     readPolicy(moveVolumesPolicy, node.spec);
   const flags = moves ? ["--move-volumes"] : [];
+  if (!isRetry) reportAvailability(context, node, "drain");
   return {
     title: `Drain ${name}`,
     message: `Draining ${name}`,
     words: ["node", "drain", ...flags, name],
-    fields: isRetry ? [] : [`availability ${node.spec.availability.toLowerCase()} → drain`],
     isDestructive: warnings.length > 0,
     resolved: warnings.map(formatFinding).sort().join(),
     plan: isRetry ? async () => "The moves that have failed start again" : plan,
-    async apply(onOutput) {
+    async apply() {
       if (wanted === true) await prepareMoves(context, [node]);
-      await apply(onOutput);
+      await apply();
     },
   };
+}
+
+function reportAvailability({ report }: CommandContext, node: Node, to: string): void {
+  const fields = [{ field: "availability", from: node.spec.availability.toLowerCase(), to }];
+  report({ kind: "change", effect: "update", type: "node", name: nodeName(node), fields });
 }
 
 function label(context: CommandContext, node: Node, { remove, set }: Edits): Change {
@@ -86,11 +91,16 @@ function label(context: CommandContext, node: Node, { remove, set }: Edits): Cha
     ...set.flatMap((pair) => ["--label-add", pair]),
     ...remove.flatMap((key) => ["--label-rm", key]),
   ];
+  const fields = [...remove, ...Object.keys(added.value)].map((field) => ({
+    field,
+    from: annotations.labels[field] ?? "none",
+    to: labels[field] ?? "none",
+  }));
+  context.report({ kind: "change", effect: "update", type: "node", name, fields });
   return {
     title: `Change the labels of ${name}`,
     message: `Changed the labels of ${name}`,
     words: ["node", "update", ...flags, name],
-    fields: [...remove.map((key) => `- ${key}`), ...set.map((pair) => `+ ${pair}`)],
     ...update(context, node, { ...node.spec, annotations: { ...annotations, labels } }),
   };
 }

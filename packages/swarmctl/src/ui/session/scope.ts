@@ -3,6 +3,8 @@
 import { toCliError } from "../../client/report-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Outcome } from "../../view-model/session.ts";
+import { stepsOf, toSentence } from "../../view-model/steps.ts";
+import { withSteps } from "./step-stream.ts";
 
 /** Returns a context whose streams stop when `cancel` is aborted, and that prints no diagnostics. */
 export function withCancel<Context extends CommandContext>(
@@ -15,6 +17,7 @@ export function withCancel<Context extends CommandContext>(
     ...context,
     signal,
     tell: () => undefined,
+    report: () => undefined,
     client: {
       ...client,
       watch: (request, inner = signal) => client.watch(request, inner),
@@ -24,17 +27,14 @@ export function withCancel<Context extends CommandContext>(
   };
 }
 
-/** Returns a context that appends its diagnostics to `notes`. */
+/** Returns a context that appends the sentences of its messages to `notes`. */
 export function withNotes<Context extends CommandContext>(
   context: Context,
   notes: string[],
 ): Context {
-  return {
-    ...context,
-    tell: (text) => {
-      if (text !== "") notes.push(text.replace(/^(Note|Warning): /, "").trimEnd());
-    },
-  };
+  return withSteps(context, (step) => {
+    notes.push(...stepsOf([step], "info", "note", "warning", "error").map(toSentence));
+  });
 }
 
 /** `name` completes the sentence "… failed". */

@@ -4,16 +4,17 @@ import { showRisks } from "../../operations/risks.ts";
 import { loadCheckedPlan } from "../../operations/task-plan.ts";
 import { describeStep, toChange, withReleases } from "../../stack/history/plan-rollback.ts";
 import { applyRollback, prepareRollback } from "../../stack/history/roll-back.ts";
-import { formatLines } from "../../stack/plan/format-plan.ts";
+import { toChangeSteps } from "../../stack/plan/format-plan.ts";
 import { ofStack } from "../../stack/present.ts";
 import { type Change, describeRemoval } from "./changes.ts";
 
 export async function prepareStackRollback(
   context: CommandContext,
   stack: string,
-  to: number,
+  wanted: number | undefined,
 ): Promise<Change> {
-  const rollback = await prepareRollback(context, stack, { to });
+  const rollback = await prepareRollback(context, stack, { to: wanted });
+  const to = rollback.revision.number;
   const { present, risks, steps } = rollback;
   showRisks(context, risks);
   if (steps.length === 0)
@@ -23,20 +24,21 @@ export async function prepareStackRollback(
       "choose another revision",
     );
   const removed = steps.flatMap((step) => (step.kind === "remove" ? [step.service] : []));
-  for (const service of removed) context.tell(describeRemoval(service));
+  for (const service of removed)
+    context.report({ kind: "warning", text: describeRemoval(service) });
   // The version that is being replaced may still need the removed services, and only the client orders these steps.
   const isDetached = removed.length === 0;
   const versions = ofStack(present.services, stack).map(
     ({ id, specVersion }) => `${id}:${specVersion?.index}`,
   );
   const requests = withReleases(steps).map((step) => toChange(step));
+  context.report(toChangeSteps(steps.map(describeStep)));
   return {
     title: `Roll back stack ${stack} to revision ${to}`,
     message: `${isDetached ? "Rolling" : "Rolled"} back stack ${stack} to revision ${to}`,
     words: ["stack", "rollback", "--to", String(to), stack],
-    fields: formatLines(steps.map(describeStep)).trimEnd().split("\n"),
     isDestructive: !isDetached,
-    resolved: versions.sort().join(),
+    resolved: [to, ...versions.sort()].join(),
     plan: () => loadCheckedPlan(context, requests, { isReviewed: true }),
     apply: () => applyRollback(context, rollback, { isDetached, isQuiet: true }),
   };

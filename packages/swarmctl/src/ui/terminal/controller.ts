@@ -97,8 +97,10 @@ export class Controller {
         this.#state = { ...this.#state, page: { ...page, plan } };
         return this.draw();
       }
-      case "apply":
-        return this.#report(await session.apply(effect.action, effect.basis));
+      case "apply": {
+        const outcome = await session.apply(effect.action, effect.basis);
+        return this.#report(outcome.ok ? { ok: true, value: outcome.value.text } : outcome);
+      }
       case "shell": {
         this.#mode = "shell";
         const outcome = await this.#display.runShell(effect.task);

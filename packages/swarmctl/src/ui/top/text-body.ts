@@ -2,6 +2,7 @@
 import { keepCause } from "@swarmkit/spec/problems";
 import type { Explanation } from "../../view-model/queries.ts";
 import type { ActionPlan, ConsoleSize, Outcome } from "../../view-model/session.ts";
+import { describeChange, stepsOf, toSentence } from "../../view-model/steps.ts";
 import type { Body } from "./body.ts";
 import { describeFailure, excerptOf, type TopData } from "./data.ts";
 import { filterRows } from "./filter.ts";
@@ -124,17 +125,20 @@ function linesOf(page: TextPage, data: TopData, width: number): readonly Line[] 
 
 /** Warnings come first, so that they are visible without scrolling. */
 function planLines(plan: ActionPlan, width: number): readonly Line[] {
-  const steps = plan.steps.slice(0, planStepsMax);
-  const omitted = plan.steps.length - steps.length;
+  const [summary] = stepsOf(plan.steps, "summary");
+  const { tasks = [] } = summary ?? {};
+  const steps = tasks.slice(0, planStepsMax);
+  const changes = stepsOf(plan.steps, "change").map(describeChange);
+  const omitted = tasks.length - steps.length;
   const nameWidth = Math.max(0, ...steps.map(({ task }) => widthOf(task)));
   return [
     ...wrap(span(plan.title, "strong"), width, margin),
     ...wrap(span(plan.command, "dim"), width, span(" $ ", "dim")),
-    ...plan.warnings.flatMap((text) =>
-      wrap(span(text, "warning"), width, span(" Warning: ", "warning")),
+    ...stepsOf(plan.steps, "note", "warning", "risk").flatMap((step) =>
+      wrap(span(toSentence(step), "warning"), width, span(" Warning: ", "warning")),
     ),
     [],
-    ...[...plan.changes, plan.summary].flatMap((text) => wrap(span(text), width, margin)),
+    ...[...changes, summary?.text ?? ""].flatMap((text) => wrap(span(text), width, margin)),
     ...steps.map(({ action, task, from, to }) => [
       span(`   ${action.padEnd(9)}`, action === "stop" || action === "wait" ? "warning" : "accent"),
       span(

@@ -6,6 +6,7 @@ import type {
   TaskConsole,
   ViewSession,
 } from "../../../view-model/session.ts";
+import type { Step } from "../../../view-model/steps.ts";
 import type { Connection, ViewUpdate } from "../../../view-model/summaries.ts";
 import { Channel, type ChannelOptions, type Receiver } from "./channel.ts";
 import type { Call, ServerInfo } from "./messages.ts";
@@ -24,7 +25,7 @@ export interface PageSession extends ViewSession {
 
 export function connectPage(options: ChannelOptions): PageSession {
   const channel = new Channel(options);
-  const ask = <Value>(call: Call, onData?: (text: string) => void): Promise<Outcome<Value>> =>
+  const ask = <Value>(call: Call, onData?: (step: Step) => void): Promise<Outcome<Value>> =>
     new Promise((onEnd) => channel.start(call, { onData, onEnd } as Receiver));
   const follow = (call: Call, receiver: Receiver): (() => void) => {
     const id = channel.start(call, receiver);
@@ -40,7 +41,7 @@ export function connectPage(options: ChannelOptions): PageSession {
     subscribe: (listener) => follow({ method: "subscribe" }, receiveUpdates(listener)),
     query: (name, request) => ask({ method: "query", name, request }),
     plan: (action) => ask({ method: "plan", action }),
-    apply: (action, basis, onOutput) => ask({ method: "apply", action, basis }, onOutput),
+    apply: (action, basis, onStep) => ask({ method: "apply", action, basis }, onStep),
     followLogs: (request, listener) => follow({ method: "logs", request }, listener as Receiver),
     searchLogs: (request, listener) => follow({ method: "search", request }, listener as Receiver),
     openConsole: (request, listener) => openConsole(channel, request, listener),

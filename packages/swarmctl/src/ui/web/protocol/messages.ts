@@ -55,7 +55,7 @@ export interface ServerInfo extends Access {
 export type ServerMessage =
   | { readonly type: "welcome"; readonly info: ServerInfo }
   | { readonly type: "pong" }
-  /** A `ViewUpdate`, log lines, the output of a command, or console output in Base64. */
+  /** A `ViewUpdate`, log lines, a step of an action, or console output in Base64. */
   | { readonly type: "data"; readonly id: number; readonly data: unknown }
   | { readonly type: "end"; readonly id: number; readonly outcome: Outcome<unknown> };
 

@@ -170,7 +170,7 @@ test("forwards actions, and survives an invalid one", async () => {
   const page = openPage();
   expect(await page.plan({ ...drain, nodeId: "" })).toMatchObject({ ok: false });
   expect(await page.plan(drain)).toMatchObject({ value: { basis: "v1" } });
-  expect(await page.apply(drain, "v1")).toEqual({ ok: true, value: "Applied" });
+  expect(await page.apply(drain, "v1")).toMatchObject({ value: { text: "Applied" } });
   expect(session.calls).toEqual([
     `plan ${JSON.stringify(drain)}`,
     `apply ${JSON.stringify(drain)} v1`,

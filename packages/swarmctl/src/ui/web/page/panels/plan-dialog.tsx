@@ -1,27 +1,33 @@
 import { useEffect, useRef, useState } from "react";
 import { type Action, actionTable, isCommand } from "../../../../view-model/actions.ts";
-import type { ActionPlan, PlanStep } from "../../../../view-model/session.ts";
+import type { ActionPlan } from "../../../../view-model/session.ts";
+import {
+  describeChange,
+  stepsOf,
+  type TaskStep,
+  toSentence,
+} from "../../../../view-model/steps.ts";
 import { Advice } from "../components/advice.tsx";
 import { FailureNotice } from "../components/answer.tsx";
 import { Dialog } from "../components/dialog.tsx";
 import { Loading, Notice } from "../components/states.tsx";
 import { Badge, type Tone } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { useApply } from "../data/apply.ts";
+import { type StartOptions, useApply } from "../data/apply.ts";
 import { useLive } from "../data/live.ts";
 import type { Answer } from "../data/query.ts";
 import { ActionFields } from "./action-fields.tsx";
 
 /** The leader computes each plan, so wait for a pause in typing. */
 const typingDelayMs = 200;
-const stepTones: Readonly<Record<PlanStep["action"], Tone>> = {
+const stepTones: Readonly<Record<TaskStep["action"], Tone>> = {
   start: "ok",
   replace: "busy",
   move: "busy",
   stop: "error",
   wait: "warning",
 };
-const stepColumns: readonly Column<PlanStep>[] = [
+const stepColumns: readonly Column<TaskStep>[] = [
   {
     title: "Step",
     width: 104,
@@ -31,16 +37,16 @@ const stepColumns: readonly Column<PlanStep>[] = [
   { title: "Node", cell: ({ from, to }) => [...new Set([from, to])].filter(Boolean).join(" → ") },
 ];
 
-interface PlanDialogProps {
+interface PlanDialogProps extends StartOptions {
   readonly initial: Action;
   readonly onClose: () => void;
   /** Receives the result, unless the dialog shows it. */
   readonly onAnswer: (message: string) => void;
 }
 
-export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
+export function PlanDialog({ initial, isReady, onClose, onAnswer, onEnd }: PlanDialogProps) {
   const form = useRef<HTMLFormElement>(null);
-  const isTyped = actionTable[initial.kind].isTyped === true;
+  const isTyped = !isReady && actionTable[initial.kind].isTyped === true;
   const [draft, setDraft] = useState<Action | undefined>(initial);
   const [action, setAction] = useState(isTyped ? undefined : initial);
   const edit = (next: Action | undefined): void => {
@@ -56,6 +62,7 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
     isOpen: () => form.current !== null,
     onAnswer,
     onClose,
+    onEnd,
     onFailure: (failure) => action && setPlan({ action, failure }),
   });
   const hasStarted = result !== "" || (isApplying && isCommand(initial));
@@ -70,7 +77,7 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
           else void apply();
         }}
       >
-        <fieldset className="stack" disabled={isApplying} hidden={hasStarted}>
+        <fieldset className="stack" disabled={isApplying} hidden={hasStarted || isReady}>
           <ActionFields initial={initial} onChange={edit} />
         </fieldset>
         {hasStarted ? (
@@ -170,7 +177,6 @@ function Progress({ isValid, answer, isApplying }: ProgressProps) {
       {answer && !plan && !failure && <Loading>Computing the plan…</Loading>}
       {plan && <Plan plan={plan} />}
       {isApplying && <Loading>Applying…</Loading>}
-      <Output text={failure?.output} />
       {failure && <FailureNotice failure={failure} />}
       <Output text={failure?.log} />
     </div>
@@ -178,7 +184,11 @@ function Progress({ isValid, answer, isApplying }: ProgressProps) {
 }
 
 function Plan({ plan }: { plan: ActionPlan }) {
-  const { basis, changes, summary, steps, warnings, risks = [], command } = plan;
+  const { basis, command } = plan;
+  const changes = stepsOf(plan.steps, "change").map(describeChange);
+  const { text: summary, tasks: steps = [] } = stepsOf(plan.steps, "summary")[0] ?? {};
+  const warnings = stepsOf(plan.steps, "info", "note", "warning").map(toSentence);
+  const risks = stepsOf(plan.steps, "risk").map(toSentence);
   const rows = steps.map((step, index) => ({ ...step, id: String(index) }));
   return (
     <>
@@ -201,7 +211,7 @@ function Plan({ plan }: { plan: ActionPlan }) {
       ))}
       {risks.map((risk) => (
         <label key={`${basis} ${risk}`} className="row">
-          <input type="checkbox" required /> Accept the risk to data <code>{risk}</code>
+          <input type="checkbox" required /> {risk}
         </label>
       ))}
       <p className="muted">
