@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { nouns } from "../../packages/swarmctl/src/commands/command-tree.ts";
 import { readCommandLine } from "../../packages/swarmctl/src/commands/program/command-line.ts";
+import { classify } from "../../packages/swarmctl/src/view-model/advice/reword.ts";
 import { readFiles, type SourceFile } from "./repository.ts";
 
 /** Words after `swarmctl` in a code span, or wherever a shell block can start a command. */
@@ -74,6 +75,18 @@ async function findAll(files: readonly SourceFile[], pattern: RegExp): Promise<r
   return (await Promise.all(files.map((file) => findUnknown(file, pattern)))).flat();
 }
 
+function readMessages(): readonly SourceFile[] {
+  return (
+    readFiles(/^packages\/\w+\/src\/(?!.*(?:\.test\.tsx?$|testing\/)).*\.tsx?$/)
+      .filter(({ text }) => text.includes("swarmctl "))
+      // help.test.ts checks the examples.
+      .map(({ path, text }) => ({
+        path,
+        text: toLiterals(text.replace(/^ {2}examples: .*?^ {2}\w/gms, "")),
+      }))
+  );
+}
+
 test(
   "swarmctl accepts the commands shown in the documentation",
   async () => {
@@ -94,17 +107,20 @@ test(
 test(
   "swarmctl accepts the commands in the messages of every package",
   async () => {
-    const files = readFiles(/^packages\/\w+\/src\/(?!.*(?:\.test\.tsx?$|testing\/)).*\.tsx?$/)
-      .filter(({ text }) => text.includes("swarmctl "))
-      // help.test.ts checks the examples.
-      .map(({ path, text }) => ({
-        path,
-        text: toLiterals(text.replace(/^ {2}examples: .*?^ {2}\w/gms, "")),
-      }));
-    expect(await findAll(files, inSource)).toEqual([]);
+    expect(await findAll(readMessages(), inSource)).toEqual([]);
   },
   timeoutMs,
 );
+
+test("view-model/advice/places.ts says whether the page can do each command in a message", () => {
+  const unclassified = readMessages()
+    .flatMap(({ text }) => [...text.matchAll(inSource)])
+    .map(([, line = ""]) => readWords(line))
+    // The name of the command is computed, or is preceded by a global flag.
+    .filter((words) => !/^(?:-|(?:\S+ )?VALUE)/.test(words.join(" ")) && !classify(words))
+    .map((words) => words.slice(0, 2).join(" "));
+  expect([...new Set(unclassified)].sort()).toEqual([]);
+});
 
 test.each([
   "  sudo swarmctl up --locl",

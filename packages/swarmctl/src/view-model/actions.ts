@@ -2,6 +2,7 @@
 import { type AdminAction, adminActions } from "./areas/admin.ts";
 import { type DataAction, dataActions } from "./areas/inventory.ts";
 import { type ProjectAction, projectActions } from "./areas/project.ts";
+import { type RemedyCommand, remedyActions } from "./areas/remedies.ts";
 import { count, flag, list, matching, name, objectId, optional, text } from "./checks.ts";
 import { type ActionTable, isIn } from "./tables.ts";
 
@@ -13,7 +14,7 @@ export interface Edits {
 }
 
 /** The actions that run a command. */
-export type CommandAction = AdminAction | DataAction | ProjectAction;
+export type CommandAction = AdminAction | DataAction | ProjectAction | RemedyCommand;
 
 export type Action =
   | CommandAction
@@ -33,6 +34,7 @@ const commandActions: ActionTable<CommandAction> = {
   ...adminActions,
   ...dataActions,
   ...projectActions,
+  ...remedyActions,
 };
 
 export function isCommand(action: Action): action is CommandAction {

@@ -20,9 +20,9 @@ export const backupCheck: AnyCommand = defineCommand<Flags>({
     await context.client.call("CheckBackups", { cancel, readData });
     if (cancel || flags.detach === true) return;
     failIfDamaged(await awaitCheck(context, "the check", "cannot check the repository"));
-    const data = readData
-      ? "the data"
-      : `1/${dataPartCount} of the data; --read-data reads all of it`;
-    context.tell(`No damage found in the structure or in ${data}\n`);
+    const data = readData ? "the data" : `1/${dataPartCount} of the data`;
+    const text = `No damage found in the structure or in ${data}`;
+    const hint = readData ? "" : "; --read-data reads all of it";
+    context.report({ kind: "verdict", tone: "ok", text }, { tell: `${text}${hint}\n` });
   },
 });

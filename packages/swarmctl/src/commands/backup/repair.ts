@@ -23,7 +23,7 @@ export const backupRepair: AnyCommand = defineCommand<Flags>({
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
   async run(context, { flags }) {
-    const { client, tell } = context;
+    const { client, report } = context;
     await client.call("CheckBackups", { repair: true, force: flags.force ?? false });
     if (flags.detach === true) return;
     const what = "the repair is incomplete";
@@ -36,14 +36,14 @@ export const backupRepair: AnyCommand = defineCommand<Flags>({
         (key === swarmKey || (record.serviceId && (record.schedule || record.backupId))),
     );
     for (const { key, record } of unsaved)
-      tell(`Not saved: ${key}: ${toPrintable(record.error)}\n`);
+      report({ kind: "info", text: `Not saved: ${key}: ${record.error}` });
     if (check.lostIds.length > 0)
       throw fail(
         "the lost backups lack data, and no old backup expires while they exist",
         "to remove them, including whatever is still readable in them, run 'swarmctl backup repair --force'; those that only lack images keep their specs and secrets",
       );
     failIfDamaged(check);
-    tell("The repository is intact\n");
+    report({ kind: "info", text: "The repository is intact" });
     if (unsaved.length > 0)
       throw fail(
         "some live data was not saved",
@@ -67,5 +67,6 @@ async function writeFates(
     Lost: lostIds.filter((id) => !imagelessIds.includes(id)),
     "Lacks images": imagelessIds.filter((id) => !healedIds.includes(id)),
   }))
-    for (const id of ids) context.write(`${fate}: backup ${toPrintable(names.get(id) ?? id)}\n`);
+    for (const text of ids.map((id) => `${fate}: backup ${names.get(id) ?? id}`))
+      context.report({ kind: "info", text }, { write: `${toPrintable(text)}\n` });
 }

@@ -48,17 +48,21 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
       };
     });
     for (const { node, unused } of found) {
-      for (const image of unused)
-        context.write(`${nodeName(node)}  ${listImageNames(image)[0] ?? image.Id}\n`);
+      for (const name of unused.map((image) => listImageNames(image)[0] ?? image.Id))
+        context.report(
+          { kind: "change", effect: "remove", type: "image", name },
+          { write: `${nodeName(node)}  ${name}\n` },
+        );
     }
     const count = found.flatMap(({ unused }) => unused).length;
-    if (count === 0) context.tell("There are no unused images\n");
+    if (count === 0) context.report({ kind: "info", text: "There are no unused images" });
     if (count === 0 || flags.dryRun === true) return;
     if (flags.yes !== true) await confirmRemoval(context, ["these images"]);
     for (const { node, bytes, unused } of found.filter(({ unused }) => unused.length > 0)) {
       for (const image of unused) await removeImage(context, node, image);
       const { LayersSize = 0 } = await readImages(context, node);
-      context.tell(`Freed ${formatBytes(Math.max(0, bytes - LayersSize))} on ${nodeName(node)}\n`);
+      const freed = formatBytes(Math.max(0, bytes - LayersSize));
+      context.report({ kind: "info", text: `Freed ${freed} on ${nodeName(node)}` });
     }
   },
 });
@@ -77,7 +81,7 @@ async function removeImage(context: CommandContext, node: Node, image: Image): P
       if (!(error instanceof CliError && ["conflict", "not-found"].includes(error.kind)))
         throw error;
       if (error.kind === "conflict")
-        context.tell(`Note: kept on ${nodeName(node)}: ${error.parts.why}\n`);
+        context.report({ kind: "note", text: `kept on ${nodeName(node)}: ${error.parts.why}` });
       return;
     }
   }

@@ -11,7 +11,7 @@ export const serviceResume: AnyCommand = defineCommand<WaitFlags>({
     const found = await findService(context, wanted);
     const serviceId = found.id;
     const { service } = await submit(context, "ResumeUpdate", { serviceId });
-    context.write(`${serviceId}\n`);
+    context.report([], { write: `${serviceId}\n` });
     const isRollback = service?.updateStatus?.state === "ROLLBACK_STARTED";
     await waitAsFlagged(context, flags, { service, isRollback });
   },

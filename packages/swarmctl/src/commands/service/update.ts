@@ -69,7 +69,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
     if (isSameSpec(change(service.spec), service.spec)) {
       if (isDryRun(flags)) return await showTaskPlan(context, flags, [], { others: [service.id] });
       if (!takesAwayOnly(flags)) throw noChanges(wanted);
-      context.write(`${service.id}\n`);
+      context.report([], { write: `${service.id}\n` });
       return await waitAsFlagged(context, flags, { service });
     }
     if (flags.quiet !== true) tellUnpacked(context, change(service.spec), service.spec);
@@ -83,7 +83,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
     }
     const acceptedRisks = await confirmRisks(context, risks);
     const response = await changeService({ ...context, acceptedRisks }, service, change);
-    context.write(`${response.service?.id ?? service.id}\n`);
+    context.report([], { write: `${response.service?.id ?? service.id}\n` });
     await recordMessage(context, flags, service, response.service);
     await waitAsFlagged(context, flags, response);
     if (flags.detach !== true)

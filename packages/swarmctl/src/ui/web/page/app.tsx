@@ -1,24 +1,37 @@
 // Chooses the screen from the state of the connection and the location.
-import { useEffect } from "react";
-import { ErrorBoundary } from "./components/error-boundary.tsx";
+import { Suspense, useDeferredValue, useEffect } from "react";
+import { AdviceButton } from "./components/advice.tsx";
+import { ErrorBoundary, onDemand } from "./components/error-boundary.tsx";
 import { Loading, Notice, Standalone } from "./components/states.tsx";
 import { capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
 import { type Location, saveDestination, useLocation } from "./location.ts";
-import { ActionScope } from "./panels/actions.tsx";
-import { Audit, Config, Users } from "./screens/administration.tsx";
-import { Backups } from "./screens/backups.tsx";
-import { Events, Files, Jobs, Networks, Routes, Volumes } from "./screens/listings.tsx";
-import { Node } from "./screens/node.tsx";
-import { Nodes } from "./screens/nodes.tsx";
+import { ActionButton, ActionScope } from "./panels/actions.tsx";
 import { NotFound } from "./screens/not-found.tsx";
 import { Overview } from "./screens/overview.tsx";
-import { Service } from "./screens/service.tsx";
-import { Services } from "./screens/services.tsx";
-import { Stack, Stacks } from "./screens/stacks.tsx";
-import { Task } from "./screens/task.tsx";
-import { focusHeading, Sidebar } from "./sidebar.tsx";
+import { toEntry } from "./sections.ts";
+import { focusHeading, Sidebar, Subsections } from "./sidebar.tsx";
+
+// Only the overview is part of the first paint.
+const Audit = onDemand(async () => (await import("./screens/administration.tsx")).Audit);
+const Config = onDemand(async () => (await import("./screens/administration.tsx")).Config);
+const Users = onDemand(async () => (await import("./screens/administration.tsx")).Users);
+const Backups = onDemand(async () => (await import("./screens/backups.tsx")).Backups);
+const Events = onDemand(async () => (await import("./screens/listings.tsx")).Events);
+const Files = onDemand(async () => (await import("./screens/listings.tsx")).Files);
+const Jobs = onDemand(async () => (await import("./screens/listings.tsx")).Jobs);
+const Networks = onDemand(async () => (await import("./screens/listings.tsx")).Networks);
+const Routes = onDemand(async () => (await import("./screens/listings.tsx")).Routes);
+const Volumes = onDemand(async () => (await import("./screens/listings.tsx")).Volumes);
+const Node = onDemand(async () => (await import("./screens/node.tsx")).Node);
+const Nodes = onDemand(async () => (await import("./screens/nodes.tsx")).Nodes);
+const Service = onDemand(async () => (await import("./screens/service.tsx")).Service);
+const Services = onDemand(async () => (await import("./screens/services.tsx")).Services);
+const Stack = onDemand(async () => (await import("./screens/stacks.tsx")).Stack);
+const Stacks = onDemand(async () => (await import("./screens/stacks.tsx")).Stacks);
+const Task = onDemand(async () => (await import("./screens/task.tsx")).Task);
+const Editor = onDemand(async () => (await import("./editor/editor.tsx")).Editor);
 
 export function App() {
   const { session } = useLive();
@@ -26,6 +39,8 @@ export function App() {
   const message = capitalize(useMirror(({ connection }) => connection.message));
   const hasData = useMirror(({ nodes }) => nodes.rows.size > 0);
   const location = useLocation();
+  // The previous screen stays until the code of the next one has arrived.
+  const shown = useDeferredValue(location);
   const { isKeyRefused } = session;
   // biome-ignore lint/correctness/useExhaustiveDependencies: each new location is saved.
   useEffect(() => {
@@ -60,7 +75,7 @@ export function App() {
     );
   return (
     <div className="frame">
-      <Sidebar current={location.section === "tasks" ? "services" : location.section} />
+      <Sidebar current={toEntry(location.section)} />
       <main>
         {state !== "live" && (
           <Notice tone="warning">
@@ -68,11 +83,16 @@ export function App() {
             <p>{message}</p>
           </Notice>
         )}
-        <ActionScope>
-          <ErrorBoundary key={`${location.section}/${location.id}`}>
-            <Screen {...location} />
-          </ErrorBoundary>
-        </ActionScope>
+        {shown.id === "" && shown.section !== "deploy" && <Subsections current={shown.section} />}
+        <AdviceButton value={ActionButton}>
+          <ActionScope>
+            <Suspense fallback={<Loading>Loading…</Loading>}>
+              <ErrorBoundary key={[shown.section, shown.id, shown.tab === "edit"].join("/")}>
+                <Screen {...shown} />
+              </ErrorBoundary>
+            </Suspense>
+          </ActionScope>
+        </AdviceButton>
       </main>
     </div>
   );
@@ -101,7 +121,10 @@ function Screen({ section, id, tab }: Location) {
       return <Volumes />;
     case "networks":
       return <Networks />;
+    case "deploy":
+      return <Editor stack="" />;
     case "stacks":
+      if (id && tab === "edit") return <Editor stack={decodeURIComponent(id)} />;
       return id ? <Stack id={id} tab={tab} /> : <Stacks />;
     case "secrets":
       return <Files noun={section} />;

@@ -1,5 +1,5 @@
 // The main navigation and its keyboard shortcuts.
-import { useEffect, useState } from "react";
+import { Fragment, useEffect, useState } from "react";
 import { describeRole, isAdmin } from "../../../view-model/rights.ts";
 import { Dialog } from "./components/dialog.tsx";
 import { Icon, type IconName } from "./components/icon.tsx";
@@ -8,34 +8,14 @@ import { Badge, capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
 import { href } from "./location.ts";
+import { type Group, groups, type Section, sections } from "./sections.ts";
 import { toggleTheme } from "./theme.ts";
-
-/** The letter opens the section when it follows `g`. */
-const sections = new Map<string, IconName>([
-  ["o", "overview"],
-  ["k", "stacks"],
-  ["s", "services"],
-  ["n", "nodes"],
-  ["j", "jobs"],
-  ["r", "routes"],
-  ["v", "volumes"],
-  ["w", "networks"],
-  ["t", "secrets"],
-  ["c", "configs"],
-  ["b", "backups"],
-  ["e", "events"],
-  ["u", "users"],
-  ["a", "audit"],
-]);
-const adminSections: readonly IconName[] = ["users", "audit"];
 
 export function Sidebar({ current }: { current: string }) {
   const { session } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
   const problems = useMirror((mirror) => mirror.problems.rows.size);
   const liveLabel = session.info?.isReadOnly ? "read-only" : "live";
-  const seesAll = useMirror(() => isAdmin(session.info ?? {}));
-  const shown = [...sections.values()].filter((name) => seesAll || !adminSections.includes(name));
   const [isHelpOpen, setHelpOpen] = useState(false);
   useEffect(() => listenForShortcuts(() => setHelpOpen(true)), []);
   return (
@@ -53,22 +33,20 @@ export function Sidebar({ current }: { current: string }) {
         </div>
       </div>
       <nav className="sections" aria-label="Main">
-        {shown.map((name) => (
-          <a
-            key={name}
-            href={href(name)}
-            ref={name === current ? reveal : undefined}
-            aria-current={name === current ? "page" : undefined}
-          >
-            <Icon name={name} />
-            {capitalize(name)}
-            {name === "overview" && problems > 0 && (
-              <span className="count" data-tone="error">
-                <span className="visually-hidden">problems: </span>
-                {problems}
-              </span>
-            )}
-          </a>
+        {groups.map((group) => (
+          <Fragment key={group.title}>
+            <a href={href(group.sections[0].name)} aria-current={group === findGroup(current)}>
+              <Icon name={group.icon} />
+              {group.title}
+              {group.icon === "overview" && problems > 0 && (
+                <span className="count" data-tone="error">
+                  <span className="visually-hidden">problems: </span>
+                  {problems}
+                </span>
+              )}
+            </a>
+            {group === findGroup(current) && <Subsections current={current} />}
+          </Fragment>
         ))}
       </nav>
       <Account />
@@ -84,9 +62,30 @@ export function Sidebar({ current }: { current: string }) {
   );
 }
 
-/** The navigation scrolls on a small screen. */
-function reveal(link: HTMLElement | null): void {
-  link?.parentElement?.scrollTo({ left: link.offsetLeft - innerWidth / 2 });
+function findGroup(current: string): Group | undefined {
+  return groups.find((group) => group.sections.some(({ name }) => name === current));
+}
+
+function useVisible(all: readonly Section[] = []) {
+  const { session } = useLive();
+  const seesAll = useMirror(() => isAdmin(session.info ?? {}));
+  return all.filter(({ isForAdmins }) => seesAll || !isForAdmins);
+}
+
+/** The second level is in the sidebar on a wide screen, and above the content on a narrow one. */
+export function Subsections({ current }: { current: string }) {
+  const group = findGroup(current);
+  const shown = useVisible(group?.sections);
+  if (shown.length < 2) return null;
+  return (
+    <nav className="subsections" aria-label={`Sections of ${group?.title}`}>
+      {shown.map(({ name }) => (
+        <a key={name} href={href(name)} aria-current={name === current && "page"}>
+          {name === "stacks" ? "All stacks" : capitalize(name)}
+        </a>
+      ))}
+    </nav>
+  );
 }
 
 function Account() {
@@ -135,7 +134,10 @@ function IconButton({
 }
 
 function Help({ onClose }: { onClose: () => void }) {
-  const jumps = [...sections].map(([key, name]) => [`Go to ${name}`, <kbd key={key}>g {key}</kbd>]);
+  const jumps = useVisible(sections).map(({ key, name }) => [
+    `Go to ${name}`,
+    <kbd key={key}>g {key}</kbd>,
+  ]);
   return (
     <Dialog title="Keyboard shortcuts" onClose={onClose}>
       <Facts
@@ -158,11 +160,13 @@ function listenForShortcuts(showHelp: () => void): () => void {
   let previous = "";
   const onKey = (event: KeyboardEvent): void => {
     const { key, target, ctrlKey, metaKey, altKey } = event;
-    const isTyping = target instanceof Element && target.closest("input, select, textarea, dialog");
+    const isTyping =
+      target instanceof Element &&
+      target.closest("input, select, textarea, dialog, [contenteditable]");
     if (isTyping || ctrlKey || metaKey || altKey) return;
-    const section = previous === "g" ? sections.get(key) : undefined;
+    const section = previous === "g" ? sections.find((it) => it.key === key) : undefined;
     previous = key;
-    if (section !== undefined) location.hash = href(section);
+    if (section !== undefined) location.hash = href(section.name);
     else if (key === "/") document.querySelector<HTMLElement>("input[type=search]")?.focus();
     else if (key === "?") showHelp();
     else return;

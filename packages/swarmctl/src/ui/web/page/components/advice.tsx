@@ -1,27 +1,78 @@
 // Every sentence that may quote a command: remedies, warnings, notes and errors.
-import type { Reason } from "../../../../view-model/summaries.ts";
 
-export function Advice({ text }: { text: string; action?: Reason["action"] | undefined }) {
-  return text
-    .split(/'((?:swarmctl |docker |--)[^']+)'/)
-    .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
+import { type ComponentType, createContext, use } from "react";
+import type { Action } from "../../../../view-model/actions.ts";
+import { type Part, reword } from "../../../../view-model/advice/reword.ts";
+import { ViewMirror } from "../../../../view-model/mirror.ts";
+import type { Reason } from "../../../../view-model/summaries.ts";
+import { LiveContext } from "../data/live.ts";
+import { href } from "../location.ts";
+import { capitalize } from "./status.tsx";
+
+/** Passed in, because the dialog that the button opens shows advice too. */
+export const AdviceButton = createContext<ComponentType<{ action: Action; isReady: boolean }>>(
+  () => null,
+);
+
+/** Before the login, there is no screen to link to. */
+const nowhere = { access: undefined, mirror: new ViewMirror() };
+
+export function useAdvice(): (text: string, action?: Reason["action"]) => readonly Part[] {
+  const live = use(LiveContext);
+  const reader = live ? { access: live.session.info, mirror: live.mirror } : nowhere;
+  return (text, action) => reword(text, action, reader);
+}
+
+export function Advice({ text, action }: { text: string; action?: Reason["action"] | undefined }) {
+  return <Parts parts={useAdvice()(text, action)} />;
+}
+
+export function Parts({ parts }: { parts: readonly Part[] }) {
+  // biome-ignore lint/suspicious/noArrayIndexKey: parts can repeat, and have no state.
+  const shown = parts.map((part, index) => <Piece key={index} part={part} />);
+  return <span className="advice">{shown}</span>;
+}
+
+function Piece({ part }: { part: Part }) {
+  const Button = use(AdviceButton);
+  switch (part.kind) {
+    case "text":
+      return part.text;
+    case "name":
+      return <b>{part.text}</b>;
+    case "code":
+      return <code>{part.text}</code>;
+    case "link":
+      return (
+        <a className="inline" href={href(part.path)}>
+          {part.text}
+        </a>
+      );
+    case "button":
+      return <Button action={part.action} isReady />;
+  }
 }
 
 export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
   return reasons.map(({ why, remedy, action }) => (
-    <dl className="reason" key={why}>
-      <dt>Why</dt>
-      <dd>
-        <Advice text={why} />
-      </dd>
-      {remedy && (
-        <>
-          <dt>Try</dt>
-          <dd>
-            <Advice text={remedy} action={action} />
-          </dd>
-        </>
+    <div className="reason" key={why}>
+      {why && (
+        <p>
+          <Advice text={toSentence(why, false)} />
+        </p>
       )}
-    </dl>
+      {remedy && (
+        <p>
+          <Advice text={toSentence(remedy, true)} action={action} />
+        </p>
+      )}
+    </div>
   ));
+}
+
+/** A cause can start with a name, whose case must stay. */
+export function toSentence(clause: string, isRemedy: boolean): string {
+  const isWord =
+    isRemedy || /^(?:an?|the|its?|this|these|no|none|node|service|task|update) /.test(clause);
+  return (isWord ? capitalize(clause) : clause) + (/[.?!:]$/.test(clause) ? "" : ".");
 }

@@ -18,6 +18,7 @@ const paths = {
   configs: "M5 3h9l5 5v13H5zM9 12h6M9 16h6",
   backups: "M3 4h18v5H3zM5 9v11h14V9M10 13h4",
   events: "M9 6h12M9 12h12M9 18h12M3 6h2M3 12h2M3 18h2",
+  more: "M4 12a1 1 0 1 0 2 0 1 1 0 1 0-2 0m7 0a1 1 0 1 0 2 0 1 1 0 1 0-2 0m7 0a1 1 0 1 0 2 0 1 1 0 1 0-2 0",
   alert: "M12 3 2 20h20zM12 10v4M12 17v.2",
   check: `${circle}M8 12l3 3 5-6`,
   info: `${circle}M12 11v5M12 8v.2`,

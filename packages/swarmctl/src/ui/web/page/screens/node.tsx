@@ -36,6 +36,7 @@ export function Node({ id, tab }: { id: string; tab: string }) {
           />
         ))}
         <ActionButton action={{ kind: "label", nodeId, set: [], remove: [] }} />
+        <ActionButton action={{ kind: "prune", name: nodeId }} />
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("nodes", id, next)} />
       {tab === "" && <Summary node={node} />}

@@ -1,8 +1,11 @@
-// The first screen: what is wrong now.
+// The first screen: what is wrong now, what to do next, and the stacks.
+import { Suspense } from "react";
 import { formatBytes, sum } from "../../../../format/quantity.ts";
 import type { Resources } from "../../../../view-model/summaries.ts";
+import { onDemand } from "../components/error-boundary.tsx";
 import { Card, PageHead } from "../components/layout.tsx";
 import {
+  Badge,
   Bar,
   healthTones,
   type Segment,
@@ -15,35 +18,46 @@ import { useLive, useMirror, useRows } from "../data/live.ts";
 import { byHealth } from "../data/order.ts";
 import { formatPercent, useUsage } from "../data/usage.ts";
 import { href } from "../location.ts";
-import { Problems } from "../panels/problems.tsx";
-import { EventList } from "../panels/records.tsx";
-import { ServiceTable } from "../panels/service-table.tsx";
+import { Incidents } from "../panels/problems.tsx";
+import { StackCards } from "../panels/stack-cards.tsx";
 
-const previewRowsMax = 8;
+const ServiceTable = onDemand(
+  async () => (await import("../panels/service-table.tsx")).ServiceTable,
+);
+
+const stacksMax = 6;
+const servicesMax = 8;
 
 export function Overview() {
+  const isCalm = useMirror(({ problems }) => problems.rows.size === 0);
+  const hasStacks = useMirror(({ stacks }) => stacks.rows.size > 0);
   return (
     <>
-      <PageHead title="Overview" />
-      <div className="tiles">
+      <PageHead title="Overview" badge={isCalm && <Badge tone="ok" label="No problems" />} />
+      <Incidents />
+      {hasStacks && <h2 className="section-title">Stacks</h2>}
+      <StackCards limit={stacksMax} />
+      <LooseServices title={hasStacks ? "Services outside stacks" : "Services"} />
+      <h2 className="section-title">Swarm</h2>
+      <div className="card figures">
         <ServicesTile />
         <NodesTile />
         <UsageTiles />
       </div>
-      <Problems />
-      <Card title="Services" tools={<a href={href("services")}>All services</a>}>
-        <WorstServices />
-      </Card>
-      <Card title="Recent events" tools={<a href={href("events")}>All events</a>}>
-        <EventList limit={previewRowsMax} />
-      </Card>
     </>
   );
 }
 
-function WorstServices() {
-  const services = useRows("services", byHealth).filter(({ ownerId }) => ownerId === "");
-  return <ServiceTable services={services.slice(0, previewRowsMax)} />;
+function LooseServices({ title }: { title: string }) {
+  const services = useRows("services", byHealth).filter((it) => !it.ownerId && !it.stack);
+  if (services.length === 0) return null;
+  return (
+    <Card title={title} tools={<a href={href("services")}>All services</a>}>
+      <Suspense>
+        <ServiceTable services={services.slice(0, servicesMax)} />
+      </Suspense>
+    </Card>
+  );
 }
 
 function Tile({
@@ -60,8 +74,8 @@ function Tile({
   total: number;
 }) {
   return (
-    <div className="card tile">
-      <h2>{title}</h2>
+    <div className="tile">
+      <h3>{title}</h3>
       <strong>{value}</strong>
       <Bar segments={segments} total={total} />
       <p className="muted">{detail}</p>
