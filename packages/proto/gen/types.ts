@@ -2182,7 +2182,7 @@ export interface GetProjectResponse extends Message {
   readonly variables: readonly ProjectVariable[];
   /** In the order in which they were stored. */
   readonly versions: readonly ProjectVersion[];
-  /** The revision whose files were stored last, even if the history no longer has it. 0 if there is none. */
+  /** The revision whose files were stored last, even if the history no longer has it, or 0 if no files are stored. */
   readonly currentRevision: number;
   /** Whether the history ends with another revision. */
   readonly isOutdated: boolean;

@@ -11,7 +11,7 @@ export interface Route {
   readonly real: string;
 }
 
-/** Yields each path that may be a link, and takes its target, or undefined if it is none. */
+/** Yields each path that may be a link, and takes its target, or undefined if it is not a link. */
 export function* followPath(path: string): Generator<string, Route, string | undefined> {
   const directories = new Set<string>();
   const names = path.split("/");
