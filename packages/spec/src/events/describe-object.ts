@@ -6,6 +6,7 @@ import { nameVolumes } from "../local-data/local-volumes.ts";
 import { pressuresOf } from "../local-data/pressure.ts";
 import { dataLeftOn } from "../local-data/task-moves.ts";
 import { ownerIdOf } from "../releases/runs.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import type { EventKind } from "./kinds.ts";
 
 /** Node names by ID. An ID without a name is displayed as is. */
@@ -55,7 +56,7 @@ function describeTask(task: Task, nodeNames: EventNames): ObjectDescription {
   const serviceName = task.serviceAnnotations.name;
   const on = nodeId === "" ? "" : ` on ${nodeNames.get(nodeId) ?? nodeId}`;
   const why = status.err === "" ? "" : `: ${status.err}`;
-  const wanted = desiredState === status.state ? "" : ` (desired ${desiredState})`;
+  const wanted = desiredState === status.state ? "" : wireTexts.desiredState.format(desiredState);
   const left = status.state === "RUNNING" ? describeLeftData(task, nodeNames) : undefined;
   const state = `${status.state}${on}${left ? ` ${left}` : ""}${wanted}${why}`;
   const name = `${serviceName}.${slot}`;
@@ -68,7 +69,7 @@ function describeNode(node: Node): ObjectDescription {
   const name = spec.annotations.name || (description?.hostname ?? "");
   const pressure = pressuresOf(node).join(", ");
   const fault = judgeFitness(node).fault?.kind ?? "";
-  const state = `${role} ${status.state} ${spec.availability}${fault && ` (unfit: ${fault})`}${pressure && ` (pressure: ${pressure})`}`;
+  const state = `${role} ${status.state} ${spec.availability}${fault && wireTexts.nodeUnfit.format(fault)}${pressure && wireTexts.nodePressure.format(pressure)}`;
   return { kind: "node", name, state, nodeId: id };
 }
 

@@ -56,6 +56,11 @@ export const wireTexts = {
   awaitsNewerMembers: define(
     "^waiting for the members of its cluster that have newer data to start",
   ) as WireText,
+  /** Parts of the messages in the event history. */
+  changedFields: define("changed: {}") as WireText,
+  desiredState: define(" (desired {})") as WireText,
+  nodeUnfit: define(" (unfit: {})") as WireText,
+  nodePressure: define(" (pressure: {})") as WireText,
   noBackup: define("the service has no backup") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,

@@ -1,11 +1,36 @@
 // Formats the plan and the outcome of a person's removal.
 import type { IssuedItem, Offboarding, OffboardingStep } from "@swarmkit/proto/types";
+import { formatOffboardCommand } from "@swarmkit/spec/access";
 import { breakLines } from "./details.ts";
 import { toPrintable } from "./printable.ts";
 import { shortenId } from "./table.ts";
 
 /** These steps are always left to the user, which a plan must say before they are reached. */
 const usersSteps = ["unlock-key", "new-backups"];
+
+/** The next call of `OffboardUser` does these. */
+export const leadersSteps: readonly string[] = ["access", "join-tokens"];
+
+export interface Chore {
+  readonly text: string;
+  readonly commands: readonly string[];
+}
+
+/** What is left once the leader has done its own steps. */
+export function listChores({ advice, name, steps }: Offboarding): readonly Chore[] {
+  const open = steps.filter(({ kind, state }) => state !== "done" && !leadersSteps.includes(kind));
+  const manual = open.filter(({ state }) => state === "manual");
+  const rest = open.filter(({ state }) => state !== "manual");
+  const finish = [
+    "Finish the removal on your own computer, because the web UI can neither keep a recovery kit nor stay connected while the CA changes.",
+    ...rest.map(({ summary }) => `${summary}.`),
+  ].join(" ");
+  return [
+    ...manual.map(({ commands, detail, summary }) => ({ text: `${summary}. ${detail}`, commands })),
+    ...(open.length > 0 ? [{ text: finish, commands: [formatOffboardCommand(name)] }] : []),
+    ...advice.map(({ commands, text }) => ({ text, commands })),
+  ];
+}
 
 export function describeIssued({ createdBy, id, kind, name }: IssuedItem): string {
   const hasId = kind === "key" || kind === "join token";

@@ -54,16 +54,17 @@ export function readGrantFlags({ port, route, stack, ...flags }: FlagValues<Gran
 }
 
 export function changeGrant(
-  { tell }: CommandContext,
+  { report }: CommandContext,
   old: Grant | undefined,
   flags: FlagValues<GrantUpdateFlags>,
 ): Grant {
   const isLeaving = old?.role === "deployer" && (flags.role ?? old.role) !== old.role;
   const grant = change(isLeaving || old === undefined ? { ...noRights, role: "" } : old, flags);
   if (isLeaving)
-    tell(
-      `Note: the role ${grant.role} applies to the whole swarm, so the stacks and their options are removed\n`,
-    );
+    report({
+      kind: "note",
+      text: `the role ${grant.role} applies to the whole swarm, so the stacks and their options are removed`,
+    });
   return grant;
 }
 

@@ -24,7 +24,7 @@ import { describeOlderProxies } from "../../operations/gateway/older-proxies.ts"
 import { readPem } from "../../operations/gateway/read-pem.ts";
 import { type SiteFlags, siteFlags, withSiteFlags } from "../../operations/gateway/site-flags.ts";
 
-const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
+export const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
 
 interface EnableFlags extends SiteFlags, WaitFlags {
   readonly email: string;
@@ -104,11 +104,11 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       : submit(context, "UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));
     await waitAsFlagged(context, flags, { service });
     const gap = await describeOlderProxies(client);
-    if (gap !== undefined) context.tell(`Warning: ${gap}\n`);
+    if (gap !== undefined) context.report({ kind: "warning", text: gap });
   },
 });
 
-async function chooseAcme(
+export async function chooseAcme(
   context: CommandContext,
   { acmeDirectory, acmeRoots, email }: FlagValues<EnableFlags>,
   current: AcmeSettings | undefined,
@@ -127,11 +127,12 @@ async function chooseAcme(
   throw usageError("the email address is missing", "the ACME account needs a contact", remedy);
 }
 
-async function warnOfOlderEngines({ client, tell }: CommandContext): Promise<void> {
+async function warnOfOlderEngines({ client, report }: CommandContext): Promise<void> {
   const older = findOlderEngines((await client.call("ListNodes", {})).nodes);
   if (older.length === 0) return;
   const settings = '"experimental": true and "ip6tables": true in /etc/docker/daemon.json';
-  tell(`Warning: on ${nameSome(older)}, Docker preserves IPv6 addresses only with ${settings}\n`);
+  const text = `on ${nameSome(older)}, Docker preserves IPv6 addresses only with ${settings}`;
+  report({ kind: "warning", text });
 }
 
 function withLastSettings(

@@ -58,15 +58,21 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
     await context.client
       .call("AddReceiver", { name, format, url, delay, interval, deployments, logLines, swarmName })
       .catch(withOwnRemedy("notify add", "notifications"));
-    context.write(`${name}\n`);
+    context.report([], { write: `${name}\n` });
     // An older leader's response lacks these findings.
     printFindings(context, judgeFirstUse(nodes, "notifications"));
     if (deployments || swarmName) printFindings(context, judgeFirstUse(nodes, "receiver-options"));
     const listed = logLines ? await context.client.call("ListReceivers", {}) : undefined;
     if (listed?.receivers.some((receiver) => receiver.name === name && !receiver.logLines))
-      context.tell(
-        "Warning: the leader ignores --log-lines; upgrade the managers, and add the receiver again\n",
-      );
-    context.tell(`To check the receiver: swarmctl notify test ${name}\n`);
+      context.report({
+        kind: "warning",
+        text: "the leader ignores --log-lines",
+        remedy: "upgrade the managers, and add the receiver again",
+      });
+    const next = { label: "Send a test", action: { kind: "test-receiver", name } } as const;
+    context.report(
+      { kind: "verdict", tone: "ok", text: `Added receiver ${name}`, next },
+      { tell: `To check the receiver: swarmctl notify test ${name}\n` },
+    );
   },
 });

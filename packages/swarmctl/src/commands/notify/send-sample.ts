@@ -9,6 +9,6 @@ export const notifyTest: AnyCommand = defineCommand<object>({
     await context.client
       .call("TestReceiver", { name })
       .catch(withOwnRemedy("notify test", "notifications"));
-    context.write(`${name} accepted the sample\n`);
+    context.report([], { write: `${name} accepted the sample\n` });
   },
 });

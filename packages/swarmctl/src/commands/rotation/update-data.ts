@@ -12,7 +12,6 @@ import {
 } from "../../cli/flags/payload-flags.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
-import { toPrintable } from "../../format/printable.ts";
 import { asReviewed, checkChanges } from "../../operations/admission.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -39,6 +38,7 @@ import { formatLines, type Line } from "../../stack/plan/format-plan.ts";
 import { changeData } from "../../stack/plan/list-changes.ts";
 import type { FileObject } from "../../stack/plan/service-plan.ts";
 import { byName, loadManualIds, nameOf } from "../../stack/present.ts";
+import type { Step } from "../../view-model/steps.ts";
 import {
   findObsolete,
   findSeries,
@@ -143,13 +143,17 @@ async function update(
     exemption === undefined ? [service] : [],
   );
   await validate(context, series, planned, updated);
-  if (flags.quiet !== true || flags.dryRun === true)
-    context.write(formatLines(describe(kind, planned, users)));
+  if (flags.quiet !== true || flags.dryRun === true) {
+    const lines = describe(kind, planned, users);
+    context.report(lines.map(toStep), { write: formatLines(lines) });
+  }
   const stack = stackOf(newest);
   if (stack !== undefined)
-    context.tell(
-      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment brings back the data from its files or variables${series.isManual ? ", unless they declare it external" : ""}; update those too\n`,
-    );
+    context.report({
+      kind: "note",
+      text: `${kind} ${name} belongs to stack ${stack}, so its next deployment brings back the data from its files or variables${series.isManual ? ", unless they declare it external" : ""}`,
+      remedy: "update those too",
+    });
   if (flags.dryRun === true) return;
   const { target, switched } = await switchAll(asReviewed(context), series, planned, updated);
   const written = switched.flatMap(({ exemption, service }) =>
@@ -172,7 +176,7 @@ async function update(
     : []) {
     if (exemption === undefined || isBlocked) continue;
     const text = `service ${nameOf(service)} has not switched to ${kind} ${target.name}: ${exemption}`;
-    context.tell(`Warning: ${toPrintable(text)}\n`);
+    context.report({ kind: "warning", text });
   }
   const blocked = skipped.filter(({ isBlocked }) => isBlocked);
   if (blocked.length > 0) throw unfinished(series, blocked);
@@ -200,6 +204,11 @@ function describe(
       ],
     ),
   ];
+}
+
+function toStep([sign, type, name, remark = ""]: Line): Step {
+  if (sign === "=") return { kind: "info", text: `${type} ${name}: ${remark}` };
+  return { kind: "change", effect: sign === "+" ? "create" : "update", type, name, remark };
 }
 
 function toChanges(

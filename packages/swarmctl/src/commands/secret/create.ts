@@ -46,6 +46,6 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
     const spec = { ...describePayload(names[0], flags), ...source };
     // The intent tells the leader that this is not a step of a deployment.
     const { secret } = await context.client.call("CreateSecret", withIntent({ spec }, {}));
-    context.write(`${secret?.id ?? ""}\n`);
+    context.report([], { write: `${secret?.id ?? ""}\n` });
   },
 });

@@ -46,18 +46,7 @@ export async function issueKey(
     readonly expiresAt: Timestamp | undefined;
   }) => Promise<UserResponse>,
 ): Promise<void> {
-  const { managers, rootCertificate: ca } = await context.client
-    .call("ListManagers", {})
-    .catch(withOwnRemedy(command));
-  const listening = managers.flatMap(({ usersAddress }) => usersAddress || []);
-  if (listening.length === 0) {
-    const remedy = "start swarmd on the managers with --listen-users 0.0.0.0:4243, and try again";
-    throw new CliError("failed", {
-      what: `${command} failed`,
-      why: "no manager accepts connections from users",
-      remedy,
-    });
-  }
+  const { ca, listening } = await findUsersPort(context, command);
   // The address that works from here may be the only one that works from outside.
   const addresses = flags.address?.length
     ? flags.address
@@ -70,15 +59,36 @@ export async function issueKey(
   const { user } = await register({ keyId: findKeyId(key), expiresAt }).catch(
     withOwnRemedy(command),
   );
-  context.write(`${formatCredential({ key, addresses, ca })}\n`);
+  const credential = formatCredential({ key, addresses, ca });
   const expiry =
     user?.keys[0] && expiresAt
       ? `expires ${formatExpiry(user.keys[0], context.now())}`
       : "does not expire";
-  context.tell(
-    `This credential of ${user?.name} is a secret, is shown only once, and ${expiry}.\n` +
-      "Set it as $SWARM_CREDENTIAL, or save it with 'swarmctl context create NAME --credential-file FILE'.\n",
+  const text = `This credential of ${user?.name} is a secret, is shown only once, and ${expiry}.`;
+  context.report(
+    { kind: "verdict", tone: "ok", text, copy: { label: "Credential", value: credential } },
+    { write: `${credential}\n` },
   );
+  const usage =
+    "Set it as $SWARM_CREDENTIAL, or save it with 'swarmctl context create NAME --credential-file FILE'.";
+  context.report({ kind: "info", text: usage }, { tell: `${text}\n${usage}\n` });
+}
+
+/** Throws CliError unless a manager accepts users. */
+export async function findUsersPort(
+  { client }: CommandContext,
+  command: string,
+): Promise<{ readonly ca: string; readonly listening: readonly string[] }> {
+  const { managers, rootCertificate: ca } = await client
+    .call("ListManagers", {})
+    .catch(withOwnRemedy(command));
+  const listening = managers.flatMap(({ usersAddress }) => usersAddress || []);
+  if (listening.length > 0) return { ca, listening };
+  throw new CliError("failed", {
+    what: `${command} failed`,
+    why: "no manager accepts connections from users",
+    remedy: "start swarmd on the managers with --listen-users 0.0.0.0:4243, and try again",
+  });
 }
 
 function parseLifetime(text: string): Parsed<number> {

@@ -35,12 +35,19 @@ export const userRevoke: AnyCommand = defineCommand<{
         .call("RevokeUser", request)
         .catch(withOwnRemedy("user revoke"));
       const how = `while the issuer's token matches a login rule (${rules.join(", ")})`;
-      if (rules.length > 0) context.tell(`Note: ${name} can log in again ${how}\n`);
+      if (rules.length > 0)
+        context.report({ kind: "note", text: `${name} can log in again ${how}` });
       if (flags.issued) await revokeIssued(context, name, issued);
       else if (issued?.items.length) {
-        context.tell(`Warning: access that ${name} has issued is still valid:\n`);
-        for (const item of issued.items) context.tell(`  ${describeIssued(item)}\n`);
-        context.tell("To revoke all of it, repeat the command with --issued.\n");
+        const text = `access that ${name} has issued is still valid:`;
+        const items = issued.items.map(describeIssued);
+        const lines = items.map((item) => `  ${item}\n`).join("");
+        context.report(
+          { kind: "warning", text: `${text} ${items.join(", ")}` },
+          {
+            tell: `Warning: ${text}\n${lines}To revoke all of it, repeat the command with --issued.\n`,
+          },
+        );
       }
       // Revoking one key is a part of a routine rotation.
       if (issued && (flags.issued || !flags.key)) advise(context, name, issued);
@@ -50,7 +57,7 @@ export const userRevoke: AnyCommand = defineCommand<{
 
 /** One request for each item gives each an entry in the audit log. */
 async function revokeIssued(
-  { client, tell }: CommandContext,
+  { client, report }: CommandContext,
   name: string,
   issued: IssuedAccess | undefined,
 ): Promise<void> {
@@ -63,10 +70,13 @@ async function revokeIssued(
   // In this order, the leader can still trace the rest if the command is interrupted.
   for (const item of issued.items.toReversed()) {
     if (item.isInUse)
-      tell(`Warning: kept ${describeIssued(item)}, because your access depends on it\n`);
+      report({
+        kind: "warning",
+        text: `kept ${describeIssued(item)}, because your access depends on it`,
+      });
     else {
       await revoke(client, item).catch(ignoring("NOT_FOUND"));
-      tell(`Revoked ${describeIssued(item)}\n`);
+      report({ kind: "info", text: `Revoked ${describeIssued(item)}` });
     }
   }
 }
@@ -77,13 +87,23 @@ function revoke(client: ControlClient, { id, kind, name }: IssuedItem): Promise<
   return client.call("RevokeUser", { name, keyId: kind === "user" ? "" : id });
 }
 
-function advise({ tell }: CommandContext, name: string, issued: IssuedAccess): void {
+function advise({ report }: CommandContext, name: string, issued: IssuedAccess): void {
   if (issued.roles.includes("admin") || issued.items.length > 0) {
     if (issued.unattributed > 0)
-      tell(`Note: some access has no recorded creator; review ${listings}\n`);
-    tell(
-      `Note: an administrator can have copied the swarm's keys, and added receivers; to rotate and remove them, run '${formatOffboardCommand(name, "--admin")}'\n`,
-    );
+      report({
+        kind: "note",
+        text: "some access has no recorded creator",
+        remedy: `review ${listings}`,
+      });
+    report({
+      kind: "note",
+      text: "an administrator can have copied the swarm's keys, and added receivers",
+      remedy: `to rotate and remove them, run '${formatOffboardCommand(name, "--admin")}'`,
+    });
   } else if (issued.roles.includes("deployer"))
-    tell(`Note: ${name} could read the secrets and variables of the granted stacks; rotate them\n`);
+    report({
+      kind: "note",
+      text: `${name} could read the secrets and variables of the granted stacks`,
+      remedy: "rotate them",
+    });
 }

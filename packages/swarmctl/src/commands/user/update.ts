@@ -29,6 +29,6 @@ export const userUpdate: AnyCommand = defineCommand<GrantUpdateFlags>({
     await submit(context, "UpdateUser", { name: user.name, grant, version: user.version }).catch(
       explain,
     );
-    context.write(`${user.name}\n`);
+    context.report([], { write: `${user.name}\n` });
   },
 });

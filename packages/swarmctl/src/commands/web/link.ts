@@ -2,6 +2,7 @@ import { webName } from "@swarmkit/spec/access";
 import { CliError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { linkPrefix } from "../../view-model/logins.ts";
 
@@ -11,23 +12,35 @@ export const webLink: AnyCommand = defineCommand<{ readonly user: string }>({
   async run(context, { flags: { user = "" } }) {
     const link = await context.client.call("CreateLoginLink", { name: user });
     const { expiresAt, name, token, webOrigin } = link;
-    if (webOrigin === "") {
-      throw new CliError("not-found", {
-        what: "cannot create a login link",
-        why: "the web UI is disabled",
-        remedy: "an administrator can run 'swarmctl web enable --route HOST'",
-      });
-    }
-    context.write(`${webOrigin}/${linkPrefix}${token}\n`);
+    if (webOrigin === "") throw webDisabled("cannot create a login link");
+    const value = `${webOrigin}/${linkPrefix}${token}`;
     const expiry = formatRelative(toMs(expiresAt), context.now());
-    context.tell(`The link logs in once, as ${name}, and expires ${expiry}. Keep it private.\n`);
-    const { routes, serviceId } = await context.client.call("GetGateway", {});
-    const isDown = routes.some(
-      (route) => route.serviceName === webName && route.healthyBackends === 0,
+    const text = `The link logs in once, as ${name}, and expires ${expiry}. Keep it private.`;
+    context.report(
+      { kind: "verdict", tone: "ok", text, copy: { label: "Login link", value } },
+      { write: `${value}\n` },
     );
-    if (serviceId === "" || isDown)
-      context.tell(
-        `Warning: the link does not work while ${serviceId ? "the web UI has no healthy task" : "the gateway is disabled"}\n`,
-      );
+    context.report([], { tell: `${text}\n` });
+    await warnIfUnreachable(context);
   },
 });
+
+export function webDisabled(what: string): CliError {
+  return new CliError("not-found", {
+    what,
+    why: "the web UI is disabled",
+    remedy: "an administrator can run 'swarmctl web enable --route HOST'",
+  });
+}
+
+export async function warnIfUnreachable(context: CommandContext): Promise<void> {
+  const { routes, serviceId } = await context.client.call("GetGateway", {});
+  const isDown = routes.some(
+    (route) => route.serviceName === webName && route.healthyBackends === 0,
+  );
+  if (serviceId === "" || isDown)
+    context.report({
+      kind: "warning",
+      text: `the link does not work while ${serviceId ? "the web UI has no healthy task" : "the gateway is disabled"}`,
+    });
+}

@@ -10,6 +10,7 @@ import {
 import { currentKey, type KitVariables, repositoryRecords, swarmKey } from "@swarmkit/spec/backups";
 import { CliError } from "../../base/errors.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
+import { leadersSteps } from "../../format/offboarding.ts";
 import { awaitBackup } from "../backups/await-jobs.ts";
 import { changeCluster } from "../change-cluster.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -26,9 +27,6 @@ export interface OffboardingHooks {
 
 type Action = (context: CommandContext, hooks: OffboardingHooks) => Promise<unknown>;
 
-/** The next call of `OffboardUser` does these. */
-const leadersSteps = ["access", "join-tokens"];
-
 const actions: ReadonlyMap<string, Action> = new Map<string, Action>([
   ["stop-backups", stopBackups],
   ["root-ca", rotateRoot],
@@ -43,21 +41,25 @@ export async function planOffboarding(
 ): Promise<Offboarding> {
   return await client.call("PlanOffboarding", request).catch((error: unknown) => {
     if (!hasStatus(error, "UNIMPLEMENTED")) throw error;
-    throw new CliError("failed", {
+    const parts = {
       what: `cannot remove ${request.name}`,
       why: "this manager or the leader has an earlier release",
       remedy:
         "revoke the access now with 'swarmctl user revoke --issued', upgrade the managers, and repeat this command with --admin",
-    });
+    };
+    throw new CliError("failed", parts, { cause: error });
   });
 }
 
-/** Resolves when no step is due or running. Only if `isFinished` is then true has the removal succeeded. */
+/**
+ * Resolves when no step is due or running. Only if `isFinished` is then true has the removal succeeded.
+ * Without hooks, it resolves as soon as the leader has done its own steps.
+ */
 export async function offboard(
   context: CommandContext,
   plan: Offboarding,
   choices: Omit<OffboardingRequest, "name">,
-  hooks: OffboardingHooks,
+  hooks?: OffboardingHooks,
 ): Promise<Offboarding> {
   // The full name, so that it is the person whose plan was shown.
   const request = { ...choices, name: plan.name };
@@ -69,12 +71,14 @@ export async function offboard(
     }));
     for (const step of current.steps.filter((it) => isDone(it) && !done.has(it.kind))) {
       done.add(step.kind);
-      hooks.onDone(step);
+      hooks?.onDone(step);
     }
     const next = current.steps.find(({ state }) => state === "due" || state === "running");
     if (next === undefined) return current;
+    if (next.state === "due" && leadersSteps.includes(next.kind)) continue;
+    if (hooks === undefined) return current;
     if (next.state === "running") await awaitStep(context, request, next.kind);
-    else if (!leadersSteps.includes(next.kind)) {
+    else {
       const action = tried.has(next.kind) ? undefined : actions.get(next.kind);
       if (action === undefined) throw notDone(next);
       tried.add(next.kind);

@@ -1,17 +1,24 @@
-// The queries for users, the audit log and the data of configs.
+// The queries for events, users, receivers, the audit log and the data of configs.
 import { isUtf8 } from "node:buffer";
+import { listRecords } from "@swarmkit/proto/records";
 import type { AuditEntry } from "@swarmkit/proto/types";
+import { offboardingRecords } from "@swarmkit/spec/access";
+import { formatDuration } from "@swarmkit/spec/parse";
 import { formatCoverage } from "../../format/audit.ts";
+import { toAuditSentence } from "../../format/audit-sentence.ts";
+import { toEventSentence } from "../../format/event-sentence.ts";
+import { describeIssued, listChores } from "../../format/offboarding.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
 import { formatExpiry } from "../../format/users.ts";
 import { readAuditLog } from "../../operations/audit-log.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findConfig } from "../../operations/find-object.ts";
+import { planOffboarding } from "../../operations/users/offboard.ts";
 import type { AdminQueries, AuditSummary } from "../../view-model/areas/admin.ts";
 import type { QueryRequest, QueryResult } from "../../view-model/queries.ts";
-import { describeRole } from "../../view-model/rights.ts";
 import { explainMissing, type Handlers } from "./handlers.ts";
+import { readSetup } from "./setup-query.ts";
 
 const eventsMax = 200;
 
@@ -20,15 +27,11 @@ export const adminHandlers: Handlers<keyof AdminQueries> = {
     const { events, gaps } = await client
       .call("ListEvents", { newest: eventsMax, node, service, includeRuns: true })
       .catch(explainMissing("event history"));
-    const rows = events.map(({ action, author, kind, message, name, objectId, timeMs }) => ({
-      at: timeMs,
-      kind,
-      action,
-      objectId,
-      name,
-      message,
-      author,
-    }));
+    const rows = events.map((event) => {
+      const { action, author, kind, message, name, objectId, timeMs: at } = event;
+      const sentence = toEventSentence(event);
+      return { at, kind, action, objectId, name, message, author, sentence };
+    });
     const gapMs = Math.max(0, ...gaps.map(({ timeMs }) => timeMs));
     const hasGap = gapMs > (rows.length < eventsMax ? 0 : (rows[0]?.at ?? 0));
     return {
@@ -39,7 +42,28 @@ export const adminHandlers: Handlers<keyof AdminQueries> = {
 
   config: readConfig,
   users: listUsers,
+
+  async removals({ client }) {
+    const rows = (await listRecords(client, offboardingRecords))
+      .map(({ record: { isFinished, name, startedAt } }) => ({ name, startedAt, isFinished }))
+      .sort((a, b) => Number(a.isFinished) - Number(b.isFinished) || b.startedAt - a.startedAt);
+    return { rows, notes: [] };
+  },
+
+  async removal(context, { name }) {
+    const plan = await planOffboarding(context, { name, keep: [], wasAdmin: false });
+    const all = plan.items.flatMap(({ isKept, item }) => (item && !isKept ? item : []));
+    const users = all.flatMap((item) => (item.kind === "user" ? item.name : []));
+    // A user is kept with its keys, and the join tokens are rotated in any case.
+    const issued = all
+      .filter((it) => it.kind !== "join token" && !(it.kind === "key" && users.includes(it.name)))
+      .map((it) => ({ keep: it.kind === "key" ? it.id : it.name, text: describeIssued(it) }));
+    return { issued, chores: listChores(plan) };
+  },
+
   audit: searchAudit,
+  receivers: listReceivers,
+  setup: readSetup,
 };
 
 const entriesMax = 200;
@@ -60,7 +84,9 @@ async function listUsers({ client, nowMs }: CommandContext): Promise<QueryResult
   const rows = users.map(({ grant, keys, name, rule }) => ({
     id: `${name} ${rule}`,
     name,
-    role: grant ? describeRole(grant) : "",
+    role: grant?.role ?? "",
+    stacks: grant?.stacks ?? [],
+    exec: grant?.exec ?? false,
     rule,
     keys: keys.map((key) => ({
       id: key.id,
@@ -73,14 +99,32 @@ async function listUsers({ client, nowMs }: CommandContext): Promise<QueryResult
   return { rows, notes: [] };
 }
 
+async function listReceivers({ client }: CommandContext): Promise<QueryResult<"receivers">> {
+  const { receivers } = await client.call("ListReceivers", {}).catch(explainMissing("receivers"));
+  const rows = receivers.map((receiver) => {
+    const { createdBy = "", delay, error, format, interval, name, since, state } = receiver;
+    const facts = [
+      interval && `every ${formatDuration(interval)}`,
+      delay && `problems after ${formatDuration(delay)}`,
+      receiver.deployments && "deployments",
+      receiver.logLines && "log lines",
+      receiver.queuedMessages > 0 && `${receiver.queuedMessages} queued`,
+      receiver.droppedMessages > 0 && `${receiver.droppedMessages} dropped`,
+    ].flatMap((fact) => fact || []);
+    return { name, format, state, since: toMs(since), error, createdBy, facts };
+  });
+  return { rows, notes: [] };
+}
+
 async function searchAudit(
   context: CommandContext,
   { text }: QueryRequest<"audit">,
 ): Promise<QueryResult<"audit">> {
   const words = text.toLowerCase().split(/\s+/);
   const matches = (entry: AuditEntry): boolean => {
-    const { details, keyId, request, result, user } = summarize(entry, 0);
-    const line = `${user} ${keyId} ${request} ${result} ${details}`.toLowerCase();
+    const { details, keyId, result, sentence } = summarize(entry, 0);
+    const { name, request, type } = entry;
+    const line = [sentence, keyId, request, name, type, result, details].join(" ").toLowerCase();
     return words.every((word) => line.includes(word));
   };
   const { entries, hasMore, lost, sources } = await readAuditLog(context, {}, entriesMax + 1, {
@@ -106,20 +150,18 @@ async function searchAudit(
 }
 
 function summarize(entry: AuditEntry, index: number): AuditSummary {
-  const { address, count, fields, keyId, name, result, stack, timeMs, type, user } = entry;
+  const { address, count, fields, keyId, result, stack, timeMs } = entry;
   const details = [
-    type,
+    fields.length > 0 && `Changed: ${fields.join(", ")}`,
     stack && `stack ${stack}`,
-    fields.join(", "),
     count > 1 && `${count} times`,
-    address,
+    address && `from ${address}`,
   ];
   return {
     id: String(index),
     at: timeMs,
-    user,
     keyId,
-    request: `${entry.request} ${name}`.trim(),
+    sentence: toAuditSentence(entry),
     result,
     details: details.filter(Boolean).join(" · "),
   };

@@ -22,6 +22,7 @@ import {
 } from "@swarmkit/spec/events";
 import { listImages } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { wireTexts } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { maskReportedError } from "../model/masking/task-text.ts";
@@ -96,7 +97,7 @@ function describeChange(change: StoreEvent, names: EventNames): ObjectDescriptio
   if (description === undefined) return undefined;
   const fields = changedFieldsOf(change);
   if (fields.length === 0 && isRepetition(change, description, names)) return undefined;
-  const changed = fields.length > 0 && `changed: ${fields.join(", ")}`;
+  const changed = fields.length > 0 && wireTexts.changedFields.format(fields.join(", "));
   const state = [description.state, describeNewImage(change), changed].filter(Boolean).join(", ");
   return { ...description, state };
 }

@@ -1,5 +1,5 @@
 // Events, revisions and the `inspect` text of an object.
-import { memo } from "react";
+import { memo, useState } from "react";
 import type { Action } from "../../../../view-model/actions.ts";
 import type { EventSummary } from "../../../../view-model/areas/admin.ts";
 import type { ObjectReference, QueryRequest, QueryResult } from "../../../../view-model/queries.ts";
@@ -7,7 +7,7 @@ import { Answered } from "../components/answer.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge } from "../components/status.tsx";
-import { Reference, Time } from "../components/text.tsx";
+import { plural, Reference, Time } from "../components/text.tsx";
 import { filterRows } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
 import { ActionButton } from "./actions.tsx";
@@ -19,49 +19,69 @@ export const EventList = memo(function EventList({
   limit = eventsMax,
   ...request
 }: QueryRequest<"events"> & { filter?: string; limit?: number }) {
+  const [showsAll, setShowsAll] = useState(false);
   return (
     <Answered answer={useQuery("events", request)}>
       {({ rows }) => {
-        const shown = filterRows(
+        const found = filterRows(
           rows,
           filter,
-          ({ kind, name, action, message, author }) =>
-            `${kind} ${name} ${action} ${message} ${author}`,
-        ).slice(0, limit);
-        if (shown.length === 0)
+          ({ action, author, kind, message, name, sentence: { after, before, detail } }) =>
+            `${before}${name}${after} ${detail} ${kind} ${action} ${message} ${author}`,
+        );
+        if (found.length === 0)
           return <Empty icon="events" title={filter ? "No matching events" : "No recent events"} />;
+        const notable = foldEvents(found);
+        const isComplete = showsAll || notable.length === 0;
+        const shown = (isComplete ? found : notable).slice(0, limit);
         const byKey = new Map(shown.map((event) => [JSON.stringify(event), event]));
+        const foldedCount = found.length - notable.length;
         return (
-          <ol className="entries">
-            {[...byKey].map(([key, event]) => (
-              <EventEntry key={key} {...event} />
-            ))}
-          </ol>
+          <>
+            <ol className="entries">
+              {[...byKey].map(([key, event]) => (
+                <EventEntry key={key} {...event} />
+              ))}
+            </ol>
+            {limit === eventsMax && foldedCount > 0 && notable.length > 0 && (
+              <label className="caption row">
+                <input
+                  type="checkbox"
+                  checked={showsAll}
+                  onChange={({ target }) => setShowsAll(target.checked)}
+                />
+                Show {plural(foldedCount, "routine event")}
+              </label>
+            )}
+          </>
         );
       }}
     </Answered>
   );
 });
 
-const EventEntry = memo(function EventEntry({
-  at,
-  kind,
-  action,
-  objectId,
-  name,
-  message,
-  author,
-}: EventSummary) {
+/** A task's failure is recorded again with each later change of the task. */
+function foldEvents(events: readonly EventSummary[]): readonly EventSummary[] {
+  const latest = new Map<string, string>();
+  return events.filter(({ kind, objectId, sentence }) => {
+    if (sentence.isRoutine) return false;
+    const isRepeated = kind === "task" && latest.get(objectId) === sentence.after;
+    latest.set(objectId, sentence.after);
+    return !isRepeated;
+  });
+}
+
+const EventEntry = memo(function EventEntry({ at, kind, objectId, name, sentence }: EventSummary) {
   const hasScreen = kind === "service" || kind === "node" || kind === "task";
   return (
-    <li>
-      <div className="event">
-        <p>{hasScreen ? <Reference to={`${kind}s`} id={objectId} fallback={name} /> : name}</p>
-        <p className="muted">
-          {kind} {action}
-          {author && ` by ${author}`}
+    <li className="sentence">
+      <div>
+        <p>
+          {sentence.before}
+          <b>{hasScreen ? <Reference to={`${kind}s`} id={objectId} fallback={name} /> : name}</b>
+          {sentence.after}
         </p>
-        <p>{message}</p>
+        {sentence.detail && <p className="muted">{sentence.detail}</p>}
       </div>
       <Time at={at} />
     </li>

@@ -1,0 +1,73 @@
+// The state of what a new swarm still needs: HTTPS, backups and notifications.
+import { findRecord } from "@swarmkit/proto/records";
+import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
+import { toCliError } from "../../client/report-error.ts";
+import { nameSome } from "../../format/names.ts";
+import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
+import type { CommandContext } from "../../operations/command/context.ts";
+import type { SetupState } from "../../view-model/areas/admin.ts";
+import type { QueryResult } from "../../view-model/queries.ts";
+
+const missing: SetupState = { state: "missing", detail: "" };
+/** The states of `backup status` in which the data is saved, or about to be. */
+const soundStates = ["ok", "running", "pending", "waiting", "restoring", "restore waiting"];
+
+export async function readSetup(context: CommandContext): Promise<QueryResult<"setup">> {
+  // An older leader that lacks one feature must not hide the others.
+  const read = (check: typeof checkHttps): Promise<SetupState> =>
+    check(context).catch((error: unknown) => ({
+      state: "unknown",
+      detail: toCliError(error, "the check").parts.why,
+    }));
+  const [https, backups, notifications] = await Promise.all([
+    read(checkHttps),
+    read(checkBackups),
+    read(checkReceivers),
+  ]);
+  return { https, backups, notifications };
+}
+
+async function checkHttps({ client }: CommandContext): Promise<SetupState> {
+  const { certificates, serviceId } = await client.call("GetGateway", {});
+  if (serviceId === "") return missing;
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [serviceId] } });
+  if (!tasks.some(({ status }) => status.state === "RUNNING"))
+    return tasks.some(({ status }) => status.err !== "")
+      ? { state: "failing", detail: "The gateway is not running on any node." }
+      : { state: "unfinished", detail: "The gateway is starting." };
+  const failed = certificates.filter(({ inUse, problem }) => inUse && problem !== "");
+  if (failed.length === 0) return { state: "done", detail: "The gateway is running." };
+  const hosts = nameSome(failed.map(({ name }) => name));
+  return { state: "failing", detail: `The certificate order failed for ${hosts}.` };
+}
+
+async function checkBackups(context: CommandContext): Promise<SetupState> {
+  if (!(await findRecord(context.client, repositoryRecords, currentKey))) return missing;
+  const { statuses } = await loadBackupStatuses(context);
+  const others = statuses.filter(({ state }) => !soundStates.includes(state));
+  const failed = others.filter(({ state }) => state !== "not scheduled");
+  if (failed.length > 0) {
+    const detail = `${nameSome(failed.map(({ name, state }) => `${name} (${state})`))}.`;
+    return { state: "failing", detail: `Check the backups of ${detail}` };
+  }
+  if (others.length > 0) {
+    const names = nameSome(others.map(({ name }) => name));
+    return { state: "unfinished", detail: `No schedule saves the data of ${names}.` };
+  }
+  return statuses.some(({ backupId }) => backupId === "")
+    ? { state: "unfinished", detail: "The first backups have not finished yet." }
+    : { state: "done", detail: "The swarm and its services' data are backed up." };
+}
+
+async function checkReceivers({ client }: CommandContext): Promise<SetupState> {
+  const { receivers } = await client.call("ListReceivers", {});
+  const names = (some: typeof receivers): string => nameSome(some.map(({ name }) => name));
+  const failing = receivers.filter(({ state }) => state === "failing");
+  if (failing.length > 0)
+    return { state: "failing", detail: `Messages do not reach ${names(failing)}.` };
+  if (receivers.length === 0) return missing;
+  const told = receivers.filter(({ format }) => format !== "heartbeat");
+  return told.length === 0
+    ? { state: "unfinished", detail: "A heartbeat reports no problems. Add another receiver." }
+    : { state: "done", detail: `Problems are sent to ${names(told)}.` };
+}

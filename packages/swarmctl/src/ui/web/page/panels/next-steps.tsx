@@ -1,0 +1,31 @@
+// Decides whether the overview shows the setup list, whose code and query must not delay the first paint.
+import { lazy, Suspense, useEffect, useState } from "react";
+import { useRight } from "../data/live.ts";
+
+const dismissedKey = "swarmkit-next-steps-dismissed";
+const SetupList = lazy(async () => ({ default: (await import("./setup-list.tsx")).SetupList }));
+
+export function NextSteps() {
+  const mayDeploy = useRight("services");
+  const [isShown, setShown] = useState(false);
+  useEffect(() => {
+    // The timer runs after the frame has been painted.
+    const frame = requestAnimationFrame(() =>
+      setTimeout(() => setShown(localStorage.getItem(dismissedKey) === null)),
+    );
+    return () => cancelAnimationFrame(frame);
+  }, []);
+  const dismiss = (): void => {
+    localStorage.setItem(dismissedKey, "true");
+    setShown(false);
+    document.querySelector("h1")?.focus();
+  };
+  return (
+    mayDeploy &&
+    isShown && (
+      <Suspense>
+        <SetupList onDismiss={dismiss} />
+      </Suspense>
+    )
+  );
+}
