@@ -418,7 +418,7 @@ export const layers: readonly Layer[] = [
   pure("format"),
   pure("cli/filters", "base/parse", "format"),
   withPackage(pure("operations/rollout", "base", "format"), "node:util"),
-  pure("view-model", "format"),
+  pure("view-model", "base", "format"),
   withPackage(pure("ui/top", "base/parse", "format", "view-model"), "string-width"),
   pure("ui/web/protocol", "view-model"),
   withPackage(pure("ui/web/server", "view-model", "ui/web/protocol"), "node:", "ws"),

@@ -1,6 +1,6 @@
 // User-facing errors: what failed, why, and what to do, and a stable exit code for scripts (see the README).
 
-import { formatAdvice, type Remedy } from "@swarmkit/spec/text";
+import { formatAdvice, type Remedy, toPrintable } from "@swarmkit/spec/text";
 /** The kinds of failure, each with its exit code. */
 export const exitCodes = {
   /** The request was rejected or failed. */
@@ -24,23 +24,34 @@ export const exitCodes = {
 
 export type ErrorKind = keyof typeof exitCodes;
 
+/** The end of a failed task's log. */
+export interface LogExcerpt {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+export function formatExcerpt(log: LogExcerpt | undefined): string {
+  return log
+    ? `${toPrintable(log.title)}:\n${log.lines.map((line) => `  ${line}\n`).join("")}`
+    : "";
+}
+
 export interface ErrorParts extends Remedy {
   readonly what: string;
   readonly why: string;
-  /** Whole printable lines that quote the log of a failed task. */
-  readonly log?: string;
+  readonly log?: LogExcerpt;
   /** The names of the other services that the command has changed or had yet to change, by their outcome. */
   readonly otherServices?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Formats `LABEL: WHAT: WHY`, and the remedy below it. The label is `Error`, or the name of a host. */
 export function formatError(label: string, parts: ErrorParts): string {
-  const { what, why, remedy, log = "", otherServices = {} } = parts;
+  const { what, why, remedy, log, otherServices = {} } = parts;
   const others = Object.entries(otherServices).map(
     ([it, names]) => `  ${it}: ${names.join(", ")}\n`,
   );
   const account = others.length === 0 ? "" : `Other services:\n${others.join("")}`;
-  const quoted = (log + account).replace(/^(?=.)/gm, "  ");
+  const quoted = (formatExcerpt(log) + account).replace(/^(?=.)/gm, "  ");
   return formatAdvice({ cause: `${label}: ${what}: ${why}`, remedy }).replace(
     "\n",
     () => `\n${quoted}`,

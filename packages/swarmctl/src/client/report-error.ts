@@ -1,7 +1,7 @@
 // Formats errors for stderr, as text or a JSON object.
 
 import { keepAction, wireTexts } from "@swarmkit/spec/text";
-import { CliError, CommandExit, exitCodes, formatError } from "../base/errors.ts";
+import { CliError, CommandExit, exitCodes, formatError, formatExcerpt } from "../base/errors.ts";
 import { describeRpcError, preferOwnRemedy, RpcError } from "./rpc-error.ts";
 
 export interface ErrorReport {
@@ -29,10 +29,10 @@ export function reportError(error: unknown, options: ReportOptions): ErrorReport
   if (known.isSilent) return { text: "", exitCode };
   const background = options.isDebug ? known.background : undefined;
   if (options.isJson) {
-    const { log = "", ...parts } = known.parts;
+    const { log, ...parts } = known.parts;
     const { action } = keepAction(parts);
     const content = { kind: known.kind, ...parts, action, exitCode, background };
-    return { text: `${log}${JSON.stringify({ error: content })}\n`, exitCode };
+    return { text: `${formatExcerpt(log)}${JSON.stringify({ error: content })}\n`, exitCode };
   }
   const parts = preferOwnRemedy(known, options.words);
   const why = background === undefined ? parts.why : `${parts.why} (${background})`;

@@ -13,20 +13,19 @@ export function describeNextRun({ spec }: Service, nowMs: number): string {
   const zone = readPolicy(cronZonePolicy, spec);
   // The Swedish format is ISO 8601 with a space.
   const local = new Date(nextAt).toLocaleString("sv", { timeZone: zone });
-  return `${toPrintable(spec.annotations.name)}: next run at ${local} ${zone} (${formatRelative(nextAt, nowMs)})\n`;
+  return `${toPrintable(spec.annotations.name)}: next run at ${local} ${zone} (${formatRelative(nextAt, nowMs)})`;
 }
 
 /** Warns about an expression or zone that was stored before it became invalid, or by another manager implementation. */
-export function describeInvalidSchedule({ spec }: Service): string {
+export function describeInvalidSchedule({ spec }: Service): readonly string[] {
   const { labels, name } = spec.annotations;
-  const warnings = (isCronJob(spec) ? [cronPolicy, cronZonePolicy] : []).flatMap((policy) => {
+  return (isCronJob(spec) ? [cronPolicy, cronZonePolicy] : []).flatMap((policy) => {
     const text = readLabel(labels, policy.label) ?? policy.default;
     const parsed = policy.type.parse(text);
     if (parsed.ok) return [];
     const what = policy.type.parseStored?.(text).ok
       ? `${name} keeps its schedule, but --${policy.name} '${text}' is no longer accepted`
       : `${name} has an invalid --${policy.name} '${text}'`;
-    return `Warning: ${toPrintable(`${what}: ${parsed.why}; ${parsed.remedy}`)}\n`;
+    return `${what}: ${parsed.why}; ${parsed.remedy}`;
   });
-  return warnings.join("");
 }

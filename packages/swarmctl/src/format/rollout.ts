@@ -27,13 +27,16 @@ export interface Counts {
 
 /** Formats a line such as `web: 3/5 tasks running`. */
 export function formatCounts(service: Service, counts: Counts): string {
-  const { spec, jobStatus } = service;
+  return `${toPrintable(service.spec.annotations.name)}: ${describeCounts(service, counts)}`;
+}
+
+export function describeCounts(service: Service, counts: Counts): string {
   const { outdated, ready, wanted = ready + counts.pending.length } = counts;
   const unheld =
     outdated === 0 ? "running" : `updated, ${outdated} still running the previous version`;
   const running = findHoldReason(service) === undefined ? unheld : "running the new version";
-  const verb = jobStatus === undefined ? running : "completed";
-  return `${toPrintable(spec.annotations.name)}: ${ready}/${wanted} tasks ${verb}`;
+  const verb = service.jobStatus === undefined ? running : "completed";
+  return `${ready}/${wanted} tasks ${verb}`;
 }
 
 /** Says what an update is waiting for. Undefined if it is not waiting. `stack` is set during its deployment. */
@@ -67,30 +70,46 @@ export function describeWaiting(
   return `${name}: the update continues once its canaries have run for ${period}; to decide now, run ${commands}`;
 }
 
-/** Formats the counts, followed by at most `rows` in-progress tasks. */
-export function formatLive(
-  service: Service,
-  counts: Counts,
-  room: {
-    readonly rows: number;
-    readonly nodeNames: NamesById;
-    readonly places: TasksByPlace;
-    readonly elapsedMs: number;
-    readonly describePull: (task: Task) => string;
-  },
-): readonly string[] {
+interface Room {
+  readonly rows: number;
+  readonly nodeNames: NamesById;
+  readonly places: TasksByPlace;
+  readonly describePull: (task: Task) => string;
+}
+
+interface PendingTasks {
+  readonly shown: readonly Readonly<Record<"task" | "state" | "node" | "detail", string>>[];
+  readonly hidden: number;
+}
+
+/** Describes at most `rows` tasks that the rollout waits for. */
+export function listPending(service: Service, counts: Counts, room: Room): PendingTasks {
   const isByNode = isGlobal(service.spec);
   // A held update is not waiting for the tasks that it leaves alone.
   const isHeld = findHoldReason(service) !== undefined;
   const pending = counts.pending.filter(({ status }) => !isHeld || !isAvailable(status));
   const sorted = pending.sort((left, right) => left.slot - right.slot);
-  const shown = sorted.slice(0, Math.max(0, room.rows));
-  const lines = shown.map((task) => {
-    const node = room.nodeNames.get(task.nodeId) ?? task.nodeId;
-    const err = describeTaskProblem(task, room.places.get(placeOf(task)) ?? []);
-    return `  ${placeName(task, isByNode)} ${task.status.state} ${node} ${err || room.describePull(task)}`;
-  });
-  const hidden = sorted.length - shown.length;
+  const shown = sorted.slice(0, Math.max(0, room.rows)).map((task) => ({
+    task: placeName(task, isByNode),
+    state: task.status.state,
+    node: room.nodeNames.get(task.nodeId) ?? task.nodeId,
+    detail:
+      describeTaskProblem(task, room.places.get(placeOf(task)) ?? []) || room.describePull(task),
+  }));
+  return { shown, hidden: sorted.length - shown.length };
+}
+
+/** Formats the counts, followed by the in-progress tasks. */
+export function formatLive(
+  service: Service,
+  counts: Counts,
+  room: Room & { readonly elapsedMs: number },
+): readonly string[] {
+  const { hidden, shown } = listPending(service, counts, room);
+  const lines = shown.map(
+    ({ detail, node, state, task }) => `  ${task} ${state} ${node} ${detail}`,
+  );
+  const isHeld = findHoldReason(service) !== undefined;
   const more = hidden === 0 || shown.length === 0 ? [] : [`  and ${hidden} more`];
   // The counts alone would not say why the command is still waiting.
   const isVerifying = !isHeld && counts.ready === counts.wanted && counts.outdated === 0;

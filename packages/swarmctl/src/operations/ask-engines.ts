@@ -3,7 +3,6 @@
 import { CliError } from "../base/errors.ts";
 import { inTurns } from "../base/in-turns.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "./command/context.ts";
 
 /** Maximum number of engines or containers queried concurrently. */
@@ -14,7 +13,7 @@ const askedAtOnceMax = 30;
  * Otherwise it is only reported on stderr.
  */
 export async function askEngines<Item, Answer>(
-  { tell }: Pick<CommandContext, "tell">,
+  { report }: Pick<CommandContext, "report">,
   { items, areNamed }: { readonly items: readonly Item[]; readonly areNamed: boolean },
   ask: (item: Item) => Promise<Answer>,
 ): Promise<readonly Answer[]> {
@@ -30,7 +29,7 @@ export async function askEngines<Item, Answer>(
   });
   const [first] = refusals;
   if (first !== undefined && (areNamed || refusals.length === items.length)) throw first;
-  for (const { message } of refusals) tell(`Note: ${toPrintable(message)}\n`);
+  for (const { message } of refusals) report({ kind: "note", text: message });
   return answers.flat();
 }
 

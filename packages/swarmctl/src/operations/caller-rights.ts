@@ -62,7 +62,7 @@ export async function hasUserRole(context: CommandContext, role: string): Promis
   return (await identifyUser(context))?.grant?.role === role;
 }
 
-export function warnOfExpiry({ now, tell }: CommandContext, user: User | undefined): void {
+export function warnOfExpiry({ now, report }: CommandContext, user: User | undefined): void {
   const key = user?.keys[0];
   if (user === undefined || key?.expiresAt === undefined) return;
   const expiresAt = toMs(key.expiresAt);
@@ -72,14 +72,18 @@ export function warnOfExpiry({ now, tell }: CommandContext, user: User | undefin
   const remedy = isAdded
     ? `ask an administrator to run 'swarmctl user add-key ${user.name}'`
     : "run 'swarmctl login'";
-  tell(
-    `Warning: your key expires ${formatRelative(expiresAt, now())}, which interrupts any deployment in progress; ${remedy}\n`,
-  );
+  report({
+    kind: "warning",
+    text: `your key expires ${formatRelative(expiresAt, now())}, which interrupts any deployment in progress; ${remedy}`,
+  });
 }
 
 export async function noteHiddenEnvironment(context: CommandContext): Promise<void> {
   if (await hasUserRole(context, "viewer"))
-    context.tell("Note: commands and environment variables are hidden from the viewer role\n");
+    context.report({
+      kind: "note",
+      text: "commands and environment variables are hidden from the viewer role",
+    });
 }
 
 export async function findGrant(client: ControlClient): Promise<UserGrant | undefined> {

@@ -12,6 +12,7 @@ import {
   toExcerptRequest,
 } from "@swarmkit/spec/problems";
 import { findRunTask } from "@swarmkit/spec/release-history";
+import type { LogExcerpt } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
 import { readSwarm } from "../client/load-state.ts";
 import { isUnknownCall, skipFailure } from "../client/rpc-error.ts";
@@ -26,15 +27,19 @@ export async function showRunLog(context: CommandContext, jobId: string): Promis
 }
 
 export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
-  context.tell(await quoteLastLines(context, task));
+  const log = await quoteLastLines(context, task);
+  if (log !== undefined) context.report({ kind: "log", ...log });
 }
 
-/** Returns the lines below a heading, for the error of a command. Empty if there are none. */
-export async function quoteLastLines(context: CommandContext, task: Task): Promise<string> {
-  const shown = (await loadLastLines(context, task, "allowed")).map((line) => `  ${line}`);
+/** Returns the lines for the error of a command, if there are any. */
+export async function quoteLastLines(
+  context: CommandContext,
+  task: Task,
+): Promise<LogExcerpt | undefined> {
+  const lines = await loadLastLines(context, task, "allowed");
   const name = withContainer(task.serviceAnnotations.name, findFailedContainer(task));
-  const heading = toPrintable(`Last log lines of ${name} (task ${task.id}):`);
-  return shown.length === 0 ? "" : `${[heading, ...shown].join("\n")}\n`;
+  const title = `Last log lines of ${name} (task ${task.id})`;
+  return lines.length === 0 ? undefined : { title, lines };
 }
 
 /** Returns the lines that explain the task of a problem, including the output of a health check that it waits for. */

@@ -4,7 +4,7 @@ import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "./command/context.ts";
 
 /** `subject` starts the line, as in `Stack shop`. */
-export function tellSwarm({ findPlace, tell }: CommandContext, subject: string): void {
+export function tellSwarm({ findPlace, report }: CommandContext, subject: string): void {
   const { address, context, socketPath, ssh } = findPlace();
   const manager = ssh?.host ?? address;
   const swarm =
@@ -13,5 +13,5 @@ export function tellSwarm({ findPlace, tell }: CommandContext, subject: string):
       : context === undefined
         ? manager
         : `${context} (${manager})`;
-  tell(`${toPrintable(`${subject} on ${swarm}`)}\n`);
+  report([], { tell: `${toPrintable(`${subject} on ${swarm}`)}\n` });
 }

@@ -11,12 +11,17 @@ export interface ProgressLine {
   readonly detail?: string;
 }
 
+/** Reports a line of progress that belongs on stdout. Does nothing if it is empty. */
+export function reportActivity({ report }: Pick<CommandContext, "report">, text: string): void {
+  if (text !== "") report({ kind: "progress", text }, { write: `${text}\n` });
+}
+
 /** Redraws the lines on a terminal. Elsewhere, it prints each line when it first appears. */
 export class ProgressOutput {
   readonly #context: CommandContext;
   readonly #isQuiet: boolean;
   readonly #startedMs: number;
-  #shown: ReadonlySet<string> = new Set();
+  #shown: ReadonlyMap<string, string | undefined> = new Map();
 
   constructor(context: CommandContext, isQuiet: boolean) {
     this.#context = context;
@@ -25,11 +30,15 @@ export class ProgressOutput {
   }
 
   show(lines: readonly ProgressLine[]): void {
-    const { now, tell, terminal } = this.#context;
+    const { now, report, terminal } = this.#context;
     if (this.#isQuiet) return;
     if (terminal === undefined) {
-      for (const { text } of lines) if (!this.#shown.has(text)) tell(`${toPrintable(text)}\n`);
-      this.#shown = new Set(lines.map(({ text }) => text));
+      for (const line of lines) {
+        const step = { kind: "progress", ...line } as const;
+        if (!this.#shown.has(line.text)) report(step);
+        else if (this.#shown.get(line.text) !== line.detail) report(step, { tell: "" });
+      }
+      this.#shown = new Map(lines.map(({ detail, text }) => [text, detail]));
       return;
     }
     const texts = lines.map(({ text, detail }, index) =>

@@ -8,14 +8,14 @@ import type { CommandContext } from "./command/context.ts";
  * errors are thrown at the end. `remove` returns false if there was nothing to remove.
  */
 export async function removeEach(
-  { write }: CommandContext,
+  { report }: CommandContext,
   names: readonly string[],
   remove: (wanted: string) => Promise<unknown>,
 ): Promise<void> {
   const errors: unknown[] = [];
   for (const wanted of names) {
     try {
-      if ((await remove(wanted)) !== false) write(`${wanted}\n`);
+      if ((await remove(wanted)) !== false) report([], { write: `${wanted}\n` });
     } catch (error) {
       errors.push(error);
       if (!isAboutOne(error)) break;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { RpcError } from "../client/rpc-error.ts";
+import { printSteps } from "./command/print-steps.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
 const away = new RpcError("UNAVAILABLE", "this manager stops");
@@ -15,7 +16,7 @@ function aPatience() {
       clock.nowMs += delayMs;
     },
     signal: interruption.signal,
-    tell: (text) => said.push(text),
+    report: printSteps({ tell: (text) => said.push(text), write: () => undefined }),
     timeoutMs: undefined,
   });
   /** Attempts that fail at once for so long. */

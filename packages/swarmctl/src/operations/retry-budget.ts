@@ -13,7 +13,7 @@ const retryDelays = { firstMs: 100, maxMs: 1000 };
  */
 const soundMs = 15_000;
 
-type World = Pick<CommandContext, "now" | "pause" | "signal" | "tell" | "timeoutMs">;
+type World = Pick<CommandContext, "now" | "pause" | "signal" | "report" | "timeoutMs">;
 
 export interface RetryOptions {
   /** Absolute deadline for retries. */
@@ -47,7 +47,10 @@ export class RetryBudget {
    */
   async backOff(error: unknown): Promise<void> {
     const { now, pause, signal, timeoutMs = defaultTimeoutMs } = this.#world;
-    const { deadlineMs = Infinity, say = (line) => this.#world.tell(`${line}\n`) } = this.#options;
+    const {
+      deadlineMs = Infinity,
+      say = (line) => this.#world.report({ kind: "progress", text: line }),
+    } = this.#options;
     if (!isTransient(error)) throw error;
     if (now() - this.#beganMs >= Math.min(soundMs, timeoutMs)) this.succeeded();
     if (this.#failures === 0) this.#endMs = Math.min(now() + timeoutMs, deadlineMs);

@@ -148,9 +148,10 @@ async function loadImageVolumes(
       if (context.signal.aborted) throw error;
       const names = toPrintable(nameSome(onNode.map((task) => task.serviceAnnotations.name)));
       if (!isUnknownCall(error))
-        context.tell(
-          `Note: cannot check ${names} for anonymous volumes, whose data is lost with a task\n`,
-        );
+        context.report({
+          kind: "note",
+          text: `cannot check ${names} for anonymous volumes, whose data is lost with a task`,
+        });
       return [];
     }),
   );

@@ -232,15 +232,15 @@ async function planLoadedStack(
   await checkObstacles(context, prepared, adoption, problems);
   reportProblems(context, problems, { isLenient });
   if (flags.quiet !== true)
-    context.tell(
-      describeInputs(context, prepared.plan, built, flags.dryRun === true) +
-        describeRestarts(prepared.plan) +
-        describeWholeCanaries(prepared.plan) +
-        describeUnchecked(prepared.plan, present.cluster) +
-        describeWaits(prepared.plan, present.cluster, !!context.terminal && !flags.dryRun) +
-        describeAssumedScratch(prepared.plan, present.cluster, placed.projectPaths) +
-        describeRunVolumes(prepared.plan, present.cluster),
-    );
+    context.report([
+      ...describeInputs(context, prepared.plan, built, flags.dryRun === true),
+      ...describeRestarts(prepared.plan),
+      ...describeWholeCanaries(prepared.plan),
+      ...describeUnchecked(prepared.plan, present.cluster),
+      ...describeWaits(prepared.plan, present.cluster, !!context.terminal && !flags.dryRun),
+      ...describeAssumedScratch(prepared.plan, present.cluster, placed.projectPaths),
+      ...describeRunVolumes(prepared.plan, present.cluster),
+    ]);
   // With this code, the leader would confirm every copy that a service can reach, named or not.
   const acceptedCodes = (prepared.acceptedCodes ?? []).filter(
     (it) => it !== "outdated-directory" || !placed.confirmsCopies,
@@ -251,12 +251,12 @@ async function planLoadedStack(
 }
 
 /** Scripts may pass `--build=false` to `stack deploy`, where it only turns `--build` off. */
-function objectToNoBuild({ tell }: CommandContext, { scope }: PrepareFlags): void {
+function objectToNoBuild({ report }: CommandContext, { scope }: PrepareFlags): void {
   const what = "--no-build cannot be applied";
   const why = "a deployment always builds the services that have no other source for their image";
   const remedy = "to keep the deployed images, use --stored, or deploy only the other services";
   if (scope !== undefined) throw usageError(what, why, remedy);
-  tell(`Warning: ${what}: ${why}; ${remedy}\n`);
+  report({ kind: "warning", text: `${what}: ${why}; ${remedy}` });
 }
 
 const noLookups: ImageFlags = { noResolveImage: true };
@@ -309,7 +309,7 @@ async function loadStack(
   { authority, files, stored }: OpenProject,
 ): Promise<LoadedStack> {
   const { compose, loaded } = files;
-  if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
+  if (flags.quiet !== true) context.report([], { tell: describeFiles(loaded, context.dir) });
   if (flags.quiet !== true && (flags.scope || context.outputs.stderr.isTerminal))
     tellSwarm(context, `Stack ${loaded.project.name}`);
   const problems = new compose.Problems();
@@ -329,7 +329,7 @@ async function loadStack(
   };
   const options = { files, adopted, isLenient, requested: flags.home };
   const {
-    note,
+    notes,
     stack: whole,
     ...placed
   } = await placeStack(context, foldStack(uploaded, written), options, problems);
@@ -342,7 +342,7 @@ async function loadStack(
   const data = await (stored ? loadStoredData : loadData)(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
-  if (flags.quiet !== true) context.tell(note);
+  if (flags.quiet !== true) context.report(notes);
   return {
     ...placed,
     adoption,

@@ -1,16 +1,15 @@
 // Everything that a user interface can read and do. `top` calls it in process, and the page over a WebSocket.
 // All arguments and results survive JSON, except listeners and the console's bytes. No promise rejects.
+
+import type { ErrorParts } from "../base/errors.ts";
 import type { Action } from "./actions.ts";
 import type { QueryName, QueryRequest, QueryResult } from "./queries.ts";
 import type { Step, Verdict } from "./steps.ts";
-import type { Reason, ViewUpdate } from "./summaries.ts";
+import type { ViewUpdate } from "./summaries.ts";
 
-export interface Failure extends Reason {
-  readonly what: string;
+export interface Failure extends ErrorParts {
   /** What a plan has reported before it failed, such as further errors. */
   readonly steps?: readonly Step[];
-  /** The last log lines of the task that has failed. */
-  readonly log?: string;
 }
 
 export type Outcome<Value> =

@@ -1,6 +1,7 @@
 // What an operation reports while it plans or runs. The terminal and the page each render these steps.
 // All strings are unescaped, and none contains the value of a variable or a secret, except a verdict's `copy`.
 import type { Remedy } from "@swarmkit/spec/text";
+import type { LogExcerpt } from "../base/errors.ts";
 import type { Action } from "./actions.ts";
 
 /** One sentence. An `error` precedes the failure of an operation that has found several. */
@@ -77,6 +78,10 @@ export interface Replicas {
   }[];
 }
 
+export interface LogStep extends LogExcerpt {
+  readonly kind: "log";
+}
+
 /** The end of an operation. */
 export interface Verdict {
   readonly kind: "verdict";
@@ -93,7 +98,8 @@ export interface Verdict {
   readonly copy?: { readonly label: string; readonly value: string };
 }
 
-export type Step = Message | RiskStep | ChangeStep | Summary | Activity | Replicas | Verdict;
+export type Step =
+  Message | RiskStep | ChangeStep | Summary | Activity | Replicas | LogStep | Verdict;
 
 export function stepsOf<Kind extends Step["kind"]>(
   steps: readonly Step[],

@@ -3,7 +3,7 @@ import { CommandExit, exitCodes, usageError } from "../../base/errors.ts";
 import { formatTaskPlan } from "../../format/task-plan.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
-import { loadCheckedPlan, type PlanOptions } from "../../operations/task-plan.ts";
+import { describeTaskPlan, loadCheckedPlan, type PlanOptions } from "../../operations/task-plan.ts";
 
 export interface DryRunFlags {
   readonly dryRun: boolean;
@@ -41,7 +41,7 @@ export async function showTaskPlan(
   options: PlanOptions = {},
 ): Promise<void> {
   const plan = await loadCheckedPlan(context, changes, options);
-  context.write(formatTaskPlan(plan));
+  context.report(describeTaskPlan(plan), { write: formatTaskPlan(plan) });
   exitAsFlagged(flags, plan);
 }
 

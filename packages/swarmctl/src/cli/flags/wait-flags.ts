@@ -33,8 +33,10 @@ export async function waitAsFlagged(
   const { service } = awaited;
   if (service === undefined) return;
   if (isCronJob(service.spec)) {
-    if (flags.quiet !== true)
-      context.tell(describeInvalidSchedule(service) + describeNextRun(service, context.now()));
+    if (flags.quiet === true) return;
+    for (const text of describeInvalidSchedule(service)) context.report({ kind: "warning", text });
+    const text = describeNextRun(service, context.now());
+    if (text !== "") context.report({ kind: "info", text });
     return;
   }
   if (flags.detach !== true) {

@@ -54,9 +54,10 @@ const args: Setting = {
     const isForShell = values["command"] !== undefined || program.at(-1)?.startsWith("-") === true;
     const isDoubtful = line !== undefined && /\s/.test(line) && !isForShell;
     if (before !== undefined && isDoubtful && values["quiet"] !== true) {
-      context.tell(
-        "Note: --args is passed as one argument, including its spaces; separate multiple arguments with commas: --args sleep,10\n",
-      );
+      context.report({
+        kind: "note",
+        text: "--args is passed as one argument, including its spaces; separate multiple arguments with commas: --args sleep,10",
+      });
     }
     return await plainArgs.findChange(context, values, before);
   },

@@ -33,12 +33,13 @@ const words: ListWords<Variable, Variable> = {
   },
 };
 
-function tellMissing({ tell }: CommandContext, variables: readonly Variable[]): void {
+function tellMissing({ report }: CommandContext, variables: readonly Variable[]): void {
   const missing = variables.filter((variable) => !variable.includes("="));
   if (missing.length === 0) return;
-  tell(
-    `Note: these variables are not set in your shell and are not passed to the container: ${missing.join(", ")}\n`,
-  );
+  report({
+    kind: "note",
+    text: `these variables are not set in your shell and are not passed to the container: ${missing.join(", ")}`,
+  });
 }
 
 /** The older comma-separated form, kept for existing scripts. Bare names are passed through unchanged. */

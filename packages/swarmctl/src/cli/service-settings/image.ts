@@ -30,7 +30,7 @@ export const image: Setting = {
     const spec = before ?? getCodec("ServiceSpec").create({});
     const stack = stackOf({ spec: relabel?.(spec) ?? spec });
     const change = await findImageChange(context, { ...values, stack }, before?.task.container);
-    context.tell(change.warning);
+    context.report(change.warnings);
     const isPinned = String(values["image"]).includes("@");
     const follows =
       values[autoUpdatePolicy.flag] ?? readPolicy(autoUpdatePolicy, relabel?.(spec) ?? spec);

@@ -8,6 +8,7 @@ import {
   type ListFlag,
   type ValueFlag,
 } from "../../operations/command/define-command.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { Place, Setting, Spelling, Use } from "./setting.ts";
 import type { Part } from "./value-setting.ts";
 
@@ -62,7 +63,7 @@ export function listSetting<Item>(record: ListRecord<Item>): Setting {
         const isKept = (old: Item): boolean =>
           added.some((item) => replaces(item, old) || isDeepStrictEqual(item, old));
         const lostCount = read(before).filter((old) => !isKept(old)).length;
-        context.tell(explainLoss(record.spellings, whole.key, lostCount));
+        context.report(explainLoss(record.spellings, whole.key, lostCount));
       }
       return (spec) => {
         const old = read(spec);
@@ -104,11 +105,20 @@ export function partListSetting<Key extends string, Item>(
 export type ListPart<Key extends string, Item> = Part<Record<Key, readonly Item[]>>;
 
 /** Warns a user who may have meant to add an item. Prints only a count, because the items may be sensitive. */
-function explainLoss(spellings: readonly Spelling[], key: string, lostCount: number): string {
+function explainLoss(
+  spellings: readonly Spelling[],
+  key: string,
+  lostCount: number,
+): readonly Message[] {
   const adding = spellings.find((spelling) => spelling.key.endsWith("Add"));
-  if (lostCount === 0 || adding === undefined) return "";
+  if (lostCount === 0 || adding === undefined) return [];
   const lost = lostCount === 1 ? "1 entry" : `${lostCount} entries`;
-  return `Note: ${flagName(key)} replaces the whole list and removes ${lost}; use ${flagName(adding.key)} to keep existing entries\n`;
+  return [
+    {
+      kind: "note",
+      text: `${flagName(key)} replaces the whole list and removes ${lost}; use ${flagName(adding.key)} to keep existing entries`,
+    },
+  ];
 }
 
 function without<Item>(

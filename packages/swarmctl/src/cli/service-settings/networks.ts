@@ -269,9 +269,10 @@ async function choosePublishModes(
   const usual = nodes.some(supportsOverlays) ? "INGRESS" : "HOST";
   if (isOpen && usual === "HOST") {
     const why = "no node supports the routing mesh";
-    context.tell(
-      `Note: ${why}, so the ports are published only on nodes that run a task (mode=host)\n`,
-    );
+    context.report({
+      kind: "note",
+      text: `${why}, so the ports are published only on nodes that run a task (mode=host)`,
+    });
   }
   return ports.map((port) => ({ ...port, publishMode: port.publishMode ?? usual }));
 }

@@ -82,7 +82,7 @@ export async function findChange(
       const why = `label ${label} has no effect on a container`;
       const remedy = `set it with ${before ? "--label-add" : "--label"}`;
       if (isRefused) throw usageError("invalid container label", why, remedy);
-      if (!warned.has(label)) context.tell(`Warning: ${why}; ${remedy}\n`);
+      if (!warned.has(label)) context.report({ kind: "warning", text: `${why}; ${remedy}` });
       warned.add(label);
     }
     return withTaskPolicies(markUnstated(spec, after));

@@ -94,7 +94,12 @@ function tellWarnings(
   flags: FlagValues<ListFlags>,
   services: readonly Service[],
 ): void {
-  const text = showsTable(flags) ? services.map(describeInvalidSchedule).join("") : "";
+  const text = showsTable(flags)
+    ? services
+        .flatMap(describeInvalidSchedule)
+        .map((it) => `Warning: ${toPrintable(it)}\n`)
+        .join("")
+    : "";
   if (text !== "") tell(text);
 }
 

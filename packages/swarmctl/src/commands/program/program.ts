@@ -74,6 +74,7 @@ async function runCommand(
       findPlace: () => findPlace(globals, world),
       tell: screen.tell,
       report: printSteps(screen),
+      conclude: screen.terminal && screen.conclude,
       nowMs: world.now(),
       timeoutMs: globals.timeout,
       resolvesNames: globals.noResolve !== true,

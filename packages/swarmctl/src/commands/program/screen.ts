@@ -13,7 +13,8 @@ import {
   shortenDigests,
   withoutColor,
 } from "../../format/style.ts";
-import type { LastLine, LiveTerminal } from "../../operations/command/context.ts";
+import type { Judge, LiveTerminal } from "../../operations/command/context.ts";
+import { formatVerdict } from "../../operations/command/print-steps.ts";
 import type { Terminal, World } from "../../operations/command/world.ts";
 import { LiveArea } from "../../operations/live-area.ts";
 
@@ -26,7 +27,7 @@ export class Screen {
   #live: { readonly lines: readonly string[]; readonly style?: Style | undefined } = { lines: [] };
   /** Live lines would continue an unfinished line, and then erase it. */
   #isInLine = false;
-  #findLastLine: LastLine | undefined;
+  #judge: Judge | undefined;
   #lastLine = "";
 
   constructor(world: World) {
@@ -52,6 +53,11 @@ export class Screen {
     );
   };
 
+  /** The verdict ends the output, even after an error message. */
+  readonly conclude = (judge: Judge): void => {
+    this.#judge = judge;
+  };
+
   /** Returns the world in which text is printed through this screen. */
   toWorld(): World {
     const { confirm } = this.#world;
@@ -73,7 +79,8 @@ export class Screen {
     this.#area.keep();
     this.#live = { lines: [] };
     // The exit code must not depend on a line that only a terminal gets.
-    this.#lastLine = (await this.#findLastLine?.(error).catch(() => "")) ?? "";
+    const verdict = await this.#judge?.(error).catch(() => undefined);
+    this.#lastLine = verdict ? formatVerdict(verdict) : "";
   }
 
   tellLastLine(): void {
@@ -91,9 +98,6 @@ export class Screen {
       showLive: (lines, style) => {
         this.#live = { lines, style };
         this.#redraw();
-      },
-      endWith: (lastLine) => {
-        this.#findLastLine = lastLine;
       },
     };
   }

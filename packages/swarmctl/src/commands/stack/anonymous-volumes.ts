@@ -66,7 +66,7 @@ export async function findNewImageVolumes(
     context,
     specs.map(({ annotations }) => annotations.name),
   );
-  context.tell(describeNewWaits(specs, before.keeping, after.keeping));
+  context.report(describeNewWaits(specs, before.keeping, after.keeping));
   return specs.flatMap((spec) => {
     const { name } = spec.annotations;
     const listTargets = (volumes: Sample["volumes"]): readonly string[] =>

@@ -176,7 +176,7 @@ export function listPlannedSpecs({ input, plan }: Prepared): readonly ServiceSpe
 }
 
 /** Managers enforce dependencies only when a service first starts. Ordering updates requires this command to wait. */
-function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPlan): void {
+function warnOfUnorderedUpdates({ report }: CommandContext, { services }: StackPlan): void {
   const changed = new Set(
     services.flatMap(({ kind, wanted }) => (kind === "keep" ? [] : [wanted.name])),
   );
@@ -188,7 +188,10 @@ function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPla
     );
     if (awaited === undefined) continue;
     const remedy = "omit --detach to update services in depends_on order";
-    tell(`Warning: ${name} is updated without waiting for ${awaited[0]}; ${remedy}\n`);
+    report({
+      kind: "warning",
+      text: `${name} is updated without waiting for ${awaited[0]}; ${remedy}`,
+    });
   }
 }
 

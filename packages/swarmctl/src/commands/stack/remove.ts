@@ -97,10 +97,7 @@ async function removeStacks(
   };
   const remove = async (): Promise<void> => {
     // Until the leases were taken, a deployment could still add objects.
-    const current = await findParts(
-      { ...context, report: () => undefined, tell: () => undefined },
-      [...parts.keys()],
-    );
+    const current = await findParts({ ...context, report: () => undefined }, [...parts.keys()]);
     await removeParts(context, [...current.values()].flat(), {
       isQuiet: false,
       waits,
@@ -146,10 +143,14 @@ async function findParts(
         ...find("network", present.networks),
       ];
       // As in Docker, removing a stack that does not exist is not an error.
-      if (parts.length === 0) context.tell(`Nothing found in stack: ${stack}\n`);
+      if (parts.length === 0)
+        context.report({ kind: "info", text: `Nothing found in stack: ${stack}` });
       const kept = parts.filter(({ id }) => present.manualIds?.has(id));
       for (const { kind, name } of kept)
-        context.tell(`Note: ${kind} ${name} is kept, because it is lent or was created by hand\n`);
+        context.report({
+          kind: "note",
+          text: `${kind} ${name} is kept, because it is lent or was created by hand`,
+        });
       return [stack, parts.filter((part) => !kept.includes(part))];
     }),
   );

@@ -3,7 +3,6 @@
 import { CliError } from "../../base/errors.ts";
 import { type DryRunFlags, exitAsFlagged } from "../../cli/flags/dry-run.ts";
 import { RpcError } from "../../client/rpc-error.ts";
-import { toPrintable } from "../../format/printable.ts";
 import { formatTaskPlan } from "../../format/task-plan.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
@@ -39,8 +38,9 @@ export async function showStackTasks(
       error instanceof RpcError || (error instanceof CliError && error.kind === "failed");
     if (!isOptional || flags.exitCode === true) throw error;
     if (isChange)
-      context.tell(
-        `Note: the plan lists no tasks: ${toPrintable(error instanceof CliError ? error.parts.why : error.message)}\n`,
-      );
+      context.report({
+        kind: "note",
+        text: `the plan lists no tasks: ${error instanceof CliError ? error.parts.why : error.message}`,
+      });
   }
 }

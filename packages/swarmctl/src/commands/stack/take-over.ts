@@ -25,6 +25,7 @@ import { askEngine } from "../../operations/ask-engine.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 import { inspectCopy } from "../../operations/local-data/volume-index.ts";
+import { reportActivity } from "../../operations/progress-output.ts";
 import { describeTask } from "../../operations/task/find-running.ts";
 import { recordHostnames } from "../../stack/adopt/adopted-hostnames.ts";
 import type { Adoption } from "../../stack/adopt/adoption.ts";
@@ -63,7 +64,7 @@ export class Takeover {
     let isStopped = false;
     const stopProject = async (): Promise<void> => {
       if (isStopped) return;
-      if (!isQuiet) context.write(`Stopping ${this.#title}\n`);
+      if (!isQuiet) reportActivity(context, `Stopping ${this.#title}`);
       await this.#request("suspend");
       isStopped = true;
       void this.#keepSuspended(context, over.signal);
@@ -75,15 +76,16 @@ export class Takeover {
     } finally {
       over.abort();
     }
-    if (!isQuiet) context.write(`Removing the containers of ${this.#title}\n`);
+    if (!isQuiet) reportActivity(context, `Removing the containers of ${this.#title}`);
     const { kept = [], warning } = (await this.#request("remove")) as ProjectResult;
     for (const { copyOf, name } of kept) await this.#announceOldCopy(name, copyOf);
-    if (warning) context.tell(`Warning: ${toPrintable(warning)}\n`);
+    if (warning) context.report({ kind: "warning", text: warning });
     const { stack } = this.#prepared.plan;
     if (!isQuiet)
-      context.tell(
-        `Note: from now on, run 'swarmctl stack deploy ${stack}' instead of 'docker compose up', also in scripts, cron jobs and systemd units. If Compose reports a name conflict, do not remove that container: it protects your data\n`,
-      );
+      context.report({
+        kind: "note",
+        text: `from now on, run 'swarmctl stack deploy ${stack}' instead of 'docker compose up', also in scripts, cron jobs and systemd units. If Compose reports a name conflict, do not remove that container: it protects your data`,
+      });
   }
 
   async #announceOldCopy(name: string, copyOf: string): Promise<void> {
@@ -92,7 +94,7 @@ export class Takeover {
     await inspectCopy(this.#context.client, node, name).catch(() => undefined);
     const revert = formatRevertCommand(name, nodeName(node));
     const note = `the changed files in ${copyOf} are kept as an old copy; if you need them, mount a volume there, and run '${revert}'`;
-    this.#context.tell(`Note: ${toPrintable(note)}\n`);
+    this.#context.report({ kind: "note", text: note });
   }
 
   /** Does everything that can be done while the project is still running. */
@@ -165,10 +167,16 @@ export class Takeover {
     void this.#keepSuspended(context, over);
     try {
       if (!(await retry(context, () => this.#hasContainers(context)))) {
-        context.tell(`Keeping the stack: the containers of ${this.#title} have been removed\n`);
+        context.report({
+          kind: "info",
+          text: `Keeping the stack: the containers of ${this.#title} have been removed`,
+        });
         return cause;
       }
-      context.tell(`The stack did not come up; returning to ${this.#title}\n`);
+      context.report({
+        kind: "info",
+        text: `The stack did not come up; returning to ${this.#title}`,
+      });
       const remedy = await advise(context, plan.stack, kind).catch(() => "adopt again");
       await removeStack(context, plan.stack);
       await retry(context, () => this.#request("resume", context));
@@ -229,7 +237,7 @@ async function advise(context: CommandContext, stack: string, kind: ErrorKind): 
   const { tasks } = await loadPresent(context, stack);
   const waiting = tasks.filter((task) => isWanted(task) && task.status.err !== "");
   for (const task of waiting)
-    context.tell(`${toPrintable(`${describeTask(task)}: ${task.status.err}`)}\n`);
+    context.report({ kind: "info", text: `${describeTask(task)}: ${task.status.err}` });
   const [setting] = tasks
     .filter((task) => !isWanted(task))
     .flatMap((task) => suggestSetting(task) ?? []);

@@ -37,8 +37,8 @@ export const taskDebug: AnyCommand = defineCommand<DebugFlags>({
     const stack = readLabel(labels, stackLabel);
     const { image: wanted, noResolveImage = false, withRegistryAuth = false } = options;
     const lookup = { image: wanted, noResolveImage, withRegistryAuth, stack };
-    const { apply, warning } = await findImageChange(context, lookup);
-    context.tell(warning);
+    const { apply, warnings } = await findImageChange(context, lookup);
+    context.report(warnings);
     const { image = "", pullOptions } =
       apply(getCodec("ServiceSpec").create({ task: { container: {} } })).task.container ?? {};
     const request = { taskId: task.id, image, registryAuth: pullOptions?.registryAuth ?? "" };

@@ -35,7 +35,7 @@ export async function prepareProjectAction(
       why: "the viewer role may not change anything",
       remedy: "ask an administrator",
     });
-  const silent = { ...context, report: () => undefined, tell: () => undefined };
+  const silent = { ...context, report: () => undefined };
   await runConfined(silent, files, (own) => checkSelfContained(own, stack));
   let judged: Pick<Change, "isDestructive" | "resolved"> = {};
   const review = async (own: CommandContext): Promise<void> => {

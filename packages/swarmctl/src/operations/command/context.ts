@@ -4,9 +4,6 @@ import type { Style } from "../../format/style.ts";
 import type { Step, Verdict } from "../../view-model/steps.ts";
 import type { Terminal, World } from "./world.ts";
 
-/** Returns a line for stderr, or "". `error` is what the command has thrown, if anything. */
-export type LastLine = (error: unknown) => Promise<string>;
-
 /** `error` is what the operation has thrown, if anything. */
 export type Judge = (error: unknown) => Promise<Verdict | undefined>;
 
@@ -19,8 +16,6 @@ export type Printed = ({ readonly write: string } | { readonly tell: string }) &
 export interface LiveTerminal extends Terminal {
   /** Replaces the lines at the bottom, which are cut to fit. Whatever `write` and `tell` print appears above them. */
   showLive(lines: readonly string[], style?: Style): void;
-  /** Sets the line that ends the output, even after an error message. */
-  endWith(lastLine: LastLine): void;
 }
 
 /** Everything that a command can use to interact with its environment. */

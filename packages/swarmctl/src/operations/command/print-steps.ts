@@ -1,6 +1,10 @@
 // Renders an operation's steps for a terminal or a pipe.
+
+import { formatExcerpt } from "../../base/errors.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { type Step, toSentence } from "../../view-model/steps.ts";
+import { formatElapsed } from "../../format/progress.ts";
+import { marks } from "../../format/style.ts";
+import { type Step, toSentence, type Verdict } from "../../view-model/steps.ts";
 import type { CommandContext } from "./context.ts";
 
 const labels = {
@@ -10,6 +14,9 @@ const labels = {
   error: "Error: ",
   risk: "Risk: ",
 } as const;
+
+const tones = { ok: marks.good, warning: marks.warning, error: marks.bad } as const;
+const linksMax = 4;
 
 export function printSteps({
   tell,
@@ -25,7 +32,22 @@ export function printSteps({
 /** The layout of the other kinds depends on their neighbors or on the terminal, so their source supplies it. */
 function formatStep(step: Step): string {
   if (step.kind === "progress") return `${toPrintable(step.text)}\n`;
+  if (step.kind === "log") return formatExcerpt(step);
   if (step.kind === "change" || step.kind === "summary") return "";
   if (step.kind === "replicas" || step.kind === "verdict") return "";
   return `${labels[step.kind]}${toPrintable(toSentence(step))}\n`;
+}
+
+/** No comma follows a URL, because a terminal would make it a part of the link. */
+export function formatVerdict({
+  durationMs = 0,
+  links = [],
+  revision,
+  text,
+  tone,
+}: Verdict): string {
+  const facts = `${revision === undefined ? "" : `revision ${revision}, `}${formatElapsed(durationMs)}`;
+  const more = links.length > linksMax ? ` and ${links.length - linksMax} more` : "";
+  const urls = links.length === 0 ? "" : `: ${links.slice(0, linksMax).join(" ")}${more}`;
+  return `${toPrintable(`${tones[tone]} ${text} (${facts})${urls}`)}\n`;
 }

@@ -35,19 +35,22 @@ export function toMessage(text: string): string {
 
 /** Describes the revision that a command has just made. The change has succeeded, so a failure is only a warning. */
 export async function recordMessage(
-  { client, tell }: CommandContext,
+  { client, report }: CommandContext,
   { message = "" }: { readonly message?: string | undefined },
   before: Service | undefined,
   after: Service | undefined,
 ): Promise<void> {
   if (message === "" || after === undefined) return;
   if (!isNewRevision(before, after))
-    return tell("Note: the message was not recorded, because this change makes no revision\n");
+    return report({
+      kind: "note",
+      text: "the message was not recorded, because this change makes no revision",
+    });
   try {
     await writeMessage(client, after, message);
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    tell(`Warning: the message was not recorded: ${toPrintable(error.message)}\n`);
+    report({ kind: "warning", text: `the message was not recorded: ${error.message}` });
   }
 }
 

@@ -59,9 +59,9 @@ export function describeOmitted(
   if (omitted === undefined) return undefined;
   const [platform, tag] = [nameOf(omitted), `${name}-${omitted.platform.architecture}`];
   return (
-    `Note: a pushed image has one platform, so ${name} is pushed for ${nameOf(chosen)}. For ${platform}, run ` +
+    `a pushed image has one platform, so ${name} is pushed for ${nameOf(chosen)}. For ${platform}, run ` +
     `'docker tag ${name} ${tag}' and 'swarmctl image push --platform ${platform} ${tag}'. ` +
-    "To run one service on both, use a registry.\n"
+    "To run one service on both, use a registry."
   );
 }
 

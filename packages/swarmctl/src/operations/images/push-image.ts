@@ -58,7 +58,7 @@ export async function openLocalImage(
   }
   const image = await toLocalImage(choice.value, { wanted, name }, nodes);
   const note = describeOmitted(tagged, choice.value, saved, nodes);
-  if (platform === undefined && note !== undefined) context.tell(note);
+  if (platform === undefined && note !== undefined) context.report({ kind: "note", text: note });
   return image;
 }
 
@@ -101,7 +101,7 @@ export async function pushImage(
   }
   // On a terminal, a deployment mentions only what it changes.
   const isRoutine = context.terminal !== undefined && target.isBuild === true && !push.hasSent;
-  if (!isQuiet && !isRoutine) context.tell(push.summarize());
+  if (!isQuiet && !isRoutine) context.report({ kind: "progress", text: push.summarize() });
 }
 
 class Push {
@@ -153,10 +153,10 @@ class Push {
 
   summarize(): string {
     const { name, saved } = this.#image;
-    if (!this.hasSent) return `${name}: the swarm already has this image\n`;
+    if (!this.hasSent) return `${name}: the swarm already has this image`;
     const layers = new Set(saved.manifest.layers.map(({ digest }) => digest));
     const sentCount = [...layers].filter((digest) => this.#sentDigests.has(digest)).length;
-    return `${name}: sent ${sentCount} of ${layers.size} layers (${formatBytes(this.#wireBytes)})\n`;
+    return `${name}: sent ${sentCount} of ${layers.size} layers (${formatBytes(this.#wireBytes)})`;
   }
 
   async #attempt(): Promise<void> {

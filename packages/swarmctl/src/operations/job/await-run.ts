@@ -19,7 +19,7 @@ export async function awaitRun(
     check(context, awaited),
   );
   if (run.result === "succeeded") {
-    if (!isQuiet) context.tell(`${name} ${describeResult(run)}\n`);
+    if (!isQuiet) context.report({ kind: "progress", text: `${name} ${describeResult(run)}` });
     return;
   }
   await showRunLog(context, serviceId);

@@ -11,7 +11,7 @@ import type { CommandContext } from "../command/context.ts";
 import { readLocalData } from "./requests.ts";
 
 export async function tellScratchPaths(
-  { client, tell }: CommandContext,
+  { client, report }: CommandContext,
   users: readonly VolumeUser[],
 ): Promise<void> {
   const suspects = users.filter((it) => listAssumedScratch(it.spec).length > 0);
@@ -24,5 +24,5 @@ export async function tellScratchPaths(
       return { name: user.serviceAnnotations.name, paths };
     }),
   );
-  if (found.some(({ paths }) => paths.length > 0)) tell(describeScratch(found));
+  if (found.some(({ paths }) => paths.length > 0)) report(describeScratch(found));
 }

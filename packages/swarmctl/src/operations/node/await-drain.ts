@@ -46,18 +46,18 @@ export async function awaitDrain(
   const { failure, nodeNames } = outcome;
   const moves = outcome.moves.filter(({ record }) => record.isDrain);
   const crash = failure === undefined ? await watchMoved(context, moves, isQuiet) : undefined;
-  const tell = (lines: readonly string[]): void => {
-    if (!isQuiet) context.tell(lines.map((line) => `${line}\n`).join(""));
+  const inform = (lines: readonly string[]): void => {
+    if (!isQuiet) context.report(lines.map((text) => ({ kind: "info", text })));
   };
   for (const { key, record } of outcome.moves) {
     const isDown = key === crash?.key || (record.phase === "done" && record.error !== "");
-    if (!isDown) tell([describeMove(key, record, nodeNames).text]);
-    tell(describeOldCopies(record, nodeNames, isDown));
+    if (!isDown) inform([describeMove(key, record, nodeNames).text]);
+    inform(describeOldCopies(record, nodeNames, isDown));
   }
   const what = "the drain is incomplete";
   if (failure === undefined) {
     if (crash === undefined)
-      return tell([...outcome.ends, ...(await checkMembers(context, nodeIds))]);
+      return inform([...outcome.ends, ...(await checkMembers(context, nodeIds))]);
     const why = `${crash.replica} has moved, but is not running: ${crash.why}`;
     throw new CliError("failed", { what, why, remedy: adviseMoveBack(crash, nodeNames) });
   }

@@ -52,10 +52,11 @@ export function findAbsentNodes(nodes: readonly Node[]): readonly Node[] {
   return sortNodes(nodes.filter((node) => hasEngine(node) && node.status.state !== "READY"));
 }
 
-async function findNodesWithEngine({ client, tell }: CommandContext): Promise<readonly Node[]> {
+async function findNodesWithEngine({ client, report }: CommandContext): Promise<readonly Node[]> {
   const { nodes } = await client.call("ListNodes", {});
   const absent = findAbsentNodes(nodes).map(nodeName);
-  if (absent.length > 0) tell(`Note: the list omits ${nameSome(absent)}, which cannot be asked\n`);
+  if (absent.length > 0)
+    report({ kind: "note", text: `the list omits ${nameSome(absent)}, which cannot be asked` });
   return sortNodes(nodes.filter((node) => hasEngine(node) && node.status.state === "READY"));
 }
 

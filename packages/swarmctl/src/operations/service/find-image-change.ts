@@ -6,6 +6,7 @@ import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
 import { isPushedImage, tagKey, tagRecords, toPushedName } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { CommandContext } from "../command/context.ts";
 import { changeContainer, changeTask } from "./change-spec.ts";
 
@@ -33,8 +34,8 @@ export interface ImageChange {
   readonly resolved: string | undefined;
   /** Whether the registry has answered that it does not have the image. */
   readonly isMissing: boolean;
-  /** A warning to print on stderr after the update, including its newline. Empty if there is none. */
-  readonly warning: string;
+  /** To report after the update. */
+  readonly warnings: readonly Message[];
 }
 
 /**
@@ -62,7 +63,7 @@ export async function findImageChange(
   return {
     resolved: isLookedUp && version.warning === undefined ? version.image : undefined,
     isMissing: version.isMissing === true,
-    warning: login.warning + (flags.isOptional ? "" : (version.warning ?? "")),
+    warnings: login.warnings.concat(flags.isOptional ? [] : (version.warning ?? [])),
     apply: (spec) => {
       const { container } = spec.task;
       const pullOptions =
@@ -103,20 +104,17 @@ function isKept(given: string | undefined, present: ContainerSpec | undefined): 
 
 interface Login {
   readonly auth: string | undefined;
-  readonly warning: string;
+  readonly warnings: readonly Message[];
 }
 
-const noLogin: Login = { auth: undefined, warning: "" };
+const noLogin: Login = { auth: undefined, warnings: [] };
 
 async function findLogin(context: CommandContext, image: string): Promise<Login> {
   const registry = parseImageName(image)?.registry;
   if (registry === undefined) return noLogin;
   const auth = await context.findRegistryAuth(registry);
-  const warning =
-    auth === undefined
-      ? `Warning: no credentials found for registry ${registry}; run 'docker login' first\n`
-      : "";
-  return { auth, warning };
+  const text = `no credentials found for registry ${registry}; run 'docker login' first`;
+  return { auth, warnings: auth === undefined ? [{ kind: "warning", text }] : [] };
 }
 
 interface Version {
@@ -124,7 +122,7 @@ interface Version {
   readonly image: string | undefined;
   /** Undefined to keep the current platforms. */
   readonly platforms: readonly Platform[] | undefined;
-  readonly warning?: string;
+  readonly warning?: Message;
   readonly isMissing?: boolean;
 }
 
@@ -155,7 +153,8 @@ async function findVersion(
     const result = isKnown
       ? "the service keeps its current digest"
       : "each node resolves the tag itself, so nodes may run different versions";
-    const warning = `Warning: cannot resolve image ${image} (${why}): ${result}\n`;
+    const text = `cannot resolve image ${image} (${why}): ${result}`;
+    const warning = { kind: "warning", text } as const;
     if (isKnown) return { image: present.image, platforms: undefined, warning, isMissing };
     return { image, platforms: [], warning, isMissing };
   }

@@ -78,8 +78,8 @@ export async function explainEnd(
           ? annotateRollback(error.parts.why, state, service)
           : undefined,
     })).catch(skipFailure)) ?? {};
-  const log = task === undefined ? "" : await quoteLastLines(context, task);
-  return new CliError(error.kind, { ...error.parts, why, ...(log !== "" && { log }) });
+  const log = task && (await quoteLastLines(context, task));
+  return new CliError(error.kind, { ...error.parts, why, ...(log && { log }) });
 }
 
 /** Builds the error for a failed wait. */

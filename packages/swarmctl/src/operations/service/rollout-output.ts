@@ -1,9 +1,11 @@
+import { isEqual } from "@swarmkit/spec";
 import { isCronJob } from "@swarmkit/spec/releases";
 import type { NamesById } from "../../format/names.ts";
 import { describeNextRun } from "../../format/next-run.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { formatCounts, formatLive } from "../../format/rollout.ts";
+import { describeCounts, formatCounts, formatLive, listPending } from "../../format/rollout.ts";
 import { highlight, marks, messageStyle, withShortDigests } from "../../format/style.ts";
+import type { Replicas, Step } from "../../view-model/steps.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { Progress } from "../rollout/rollout.ts";
 import type { WatchedService } from "../rollout/watched-service.ts";
@@ -11,6 +13,7 @@ import { PullWatch } from "./pull-watch.ts";
 
 /** Maximum number of live lines on a terminal. */
 const liveRowsMax = 22;
+const pendingStepsMax = 3;
 /** Minimum interval between redraws, in milliseconds. */
 const frameMs = 100;
 /** Maximum interval, because the time and the pulls advance without any event. */
@@ -22,7 +25,7 @@ const eventStyle = withShortDigests(messageStyle);
 const liveStyle = highlight({ dim: /^ {2}.+/ });
 
 /**
- * Prints the progress of a rollout, one line per task event. On a terminal, progress lines are redrawn in place and
+ * Reports the progress of a rollout, one line per task event. On a terminal, progress lines are redrawn in place and
  * only problems stay on screen.
  */
 export class RolloutOutput {
@@ -32,6 +35,7 @@ export class RolloutOutput {
   #lastFrameMs = -Infinity;
   #frameDueMs = Infinity;
   #isHinted = false;
+  readonly #replicas = new Map<string, Replicas>();
   readonly #warned = new Set<string>();
   /** The IDs of the services that had to be waited for. */
   readonly #awaited = new Set<string>();
@@ -50,9 +54,9 @@ export class RolloutOutput {
     return this.#frameDueMs;
   }
 
-  /** Prints a line that is not about a specific task. */
-  say(line: string): void {
-    if (!this.#options.isQuiet) this.#print([line]);
+  /** Reports a line that is not about a specific task. */
+  say(text: string): void {
+    if (!this.#options.isQuiet) this.#print([{ kind: "info", text }], [text]);
   }
 
   /** Prints new task events. On a terminal, only problems are printed. */
@@ -66,26 +70,35 @@ export class RolloutOutput {
     const shown = this.#context.terminal
       ? events.filter((it) => it.isProblem && !it.isRoutine)
       : events;
-    this.#print([...shown.map(({ text }) => text), ...this.#takeHint(shown)]);
+    const steps = events.map(
+      ({ isProblem, isRoutine, text }): Step => ({
+        kind: isProblem && !isRoutine ? "info" : "progress",
+        text,
+      }),
+    );
+    this.#print(steps, [...shown.map(({ text }) => text), ...this.#takeHint(shown)]);
   }
 
   /** Prints the final count of a service's tasks. A terminal does not list a service that was already fine. */
-  conclude({ id, isUnchanged, progress: { instances, verdict }, view }: WatchedService): void {
+  conclude(watched: WatchedService): void {
+    const { id, isUnchanged, progress, view } = watched;
     const { now, terminal } = this.#context;
     const service = view?.service;
-    if (this.#options.isQuiet || service === undefined || instances === undefined) return;
+    if (this.#options.isQuiet || service === undefined || progress.instances === undefined) return;
     // A cron job has no tasks of its own.
     const nextRun = isCronJob(service.spec) ? describeNextRun(service, now()) : "";
-    const line = nextRun.trimEnd() || formatCounts(service, instances);
-    if (terminal === undefined) this.#print([line]);
-    else if (verdict.kind !== "done") this.#print([`${marks.bad} ${line}`]);
-    else if (!isUnchanged || this.#awaited.has(id)) this.#print([`${marks.good} ${line}`]);
+    const text = nextRun || formatCounts(service, progress.instances);
+    const steps = nextRun ? [{ kind: "info", text } as const] : this.#takeReplicas(watched);
+    if (terminal === undefined) this.#print(steps, [text]);
+    else if (progress.verdict.kind !== "done") this.#print(steps, [`${marks.bad} ${text}`]);
+    else if (!isUnchanged || this.#awaited.has(id)) this.#print(steps, [`${marks.good} ${text}`]);
   }
 
-  /** On a terminal, draws the services that are not done, with the tasks that they are waiting for. */
+  /** Shows the services that are not done, with the tasks that they are waiting for. */
   draw(all: readonly WatchedService[]): void {
-    const { now, terminal } = this.#context;
-    if (this.#options.isQuiet || terminal === undefined) return;
+    const { conclude, now, report, terminal } = this.#context;
+    // A pipe shows nothing live, so its wait need not wake up for frames.
+    if (this.#options.isQuiet || (terminal ?? conclude) === undefined) return;
     const nowMs = now();
     if (nowMs < this.#lastFrameMs + frameMs) {
       this.#frameDueMs = this.#lastFrameMs + frameMs;
@@ -95,7 +108,8 @@ export class RolloutOutput {
     this.#frameDueMs = nowMs + tickMs;
     const pending = all.filter(({ progress }) => progress.verdict.kind === "under-way");
     for (const { id } of pending) this.#awaited.add(id);
-    terminal.showLive(this.#toFrame(pending, Math.min(liveRowsMax, terminal.rows - 1)), liveStyle);
+    report(pending.flatMap((watched) => this.#takeReplicas(watched)));
+    terminal?.showLive(this.#toFrame(pending, Math.min(liveRowsMax, terminal.rows - 1)), liveStyle);
   }
 
   /** Clears the live lines. */
@@ -108,11 +122,36 @@ export class RolloutOutput {
   #warnOnce(warning: string): void {
     if (this.#warned.has(warning)) return;
     this.#warned.add(warning);
-    this.#print([`Warning: ${toPrintable(warning)}`]);
+    this.#print([{ kind: "warning", text: warning }], [`Warning: ${toPrintable(warning)}`]);
   }
 
-  #print(lines: readonly string[]): void {
-    this.#context.tell(lines.map((line) => `${line}\n`).join(""), eventStyle);
+  #print(steps: readonly Step[], lines: readonly string[]): void {
+    const tell = lines.map((line) => `${line}\n`).join("");
+    this.#context.report(steps, { tell, style: eventStyle });
+  }
+
+  /** Returns nothing if the service's step has not changed since the last call. */
+  #takeReplicas({ id, name, progress, view }: WatchedService): readonly Replicas[] {
+    const { instances, places, verdict } = progress;
+    if (view?.service === undefined || instances === undefined) return [];
+    const { pending, ready, wanted = ready + pending.length } = instances;
+    const step: Replicas = {
+      kind: "replicas",
+      service: name,
+      state: verdict.kind === "under-way" || verdict.kind === "done" ? verdict.kind : "failed",
+      ready,
+      wanted,
+      text: describeCounts(view.service, instances),
+      pending: listPending(view.service, instances, {
+        rows: pendingStepsMax,
+        nodeNames: this.#options.nodeNames,
+        places,
+        describePull: (task) => this.#pulls.describe(task),
+      }).shown,
+    };
+    if (isEqual(step, this.#replicas.get(id))) return [];
+    this.#replicas.set(id, step);
+    return [step];
   }
 
   /** Returns a one-time hint about --timeout when the wait may never finish, which would hang a script. */

@@ -1,7 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { explainNowhere } from "@swarmkit/spec/problems";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../command/context.ts";
 
 /**
@@ -15,7 +14,5 @@ export async function tellNowhere(context: CommandContext, { spec }: Service): P
   if (reason === undefined) return;
   const { name } = spec.annotations;
   const why = `${reason.why}; ${reason.remedy}`;
-  context.tell(
-    `Note: service ${toPrintable(name)} is not running on any node: ${toPrintable(why)}\n`,
-  );
+  context.report({ kind: "note", text: `service ${name} is not running on any node: ${why}` });
 }

@@ -35,7 +35,7 @@ export async function recordHostnames(
 
 /** Compose would give these removed services new container IDs as their hostnames. */
 export async function tellHostnames(
-  { client, tell }: CommandContext,
+  { client, report }: CommandContext,
   services: readonly Service[],
 ): Promise<void> {
   for (const { spec } of services.filter((it) => hasOwnData(it.spec))) {
@@ -47,8 +47,9 @@ export async function tellHostnames(
     // A name that the swarm has derived ends with the slot, and did not come from a container.
     const isInherited = hostname !== "" && !hostname.endsWith("-1");
     if (spec.task.container?.hostname === "" && isInherited)
-      tell(
-        `Note: before you run ${name} under Compose, give it 'hostname: "${hostname}"' if its program files data under its hostname\n`,
-      );
+      report({
+        kind: "note",
+        text: `before you run ${name} under Compose, give it 'hostname: "${hostname}"' if its program files data under its hostname`,
+      });
   }
 }

@@ -42,7 +42,7 @@ export async function keepAdoptedImages(
     const running = await findRunningImage(context, adoption, service);
     if (running === undefined) return [];
     const change = await chooseImage(context, service, running, flags, problems);
-    context.tell(change.warning);
+    context.report(change.warnings);
     return [[service.name, withOwnPlatforms(change.apply)] as const];
   });
   return new Map(changes.flat());

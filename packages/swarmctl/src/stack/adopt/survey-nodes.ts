@@ -46,7 +46,10 @@ export async function surveyNodes(
     }),
   );
   if (silent.length > 0)
-    context.tell(`Note: cannot check ${nameSome(silent)} for containers outside the swarm\n`);
+    context.report({
+      kind: "note",
+      text: `cannot check ${nameSome(silent)} for containers outside the swarm`,
+    });
   return surveys.flat();
 }
 

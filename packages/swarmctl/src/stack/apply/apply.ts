@@ -8,6 +8,7 @@ import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { asReviewed } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { reportActivity } from "../../operations/progress-output.ts";
 import { RetryBudget } from "../../operations/retry-budget.ts";
 import { confirmRisks } from "../../operations/risks.ts";
 import { type Prepared, planAndCheck } from "../check/plan-and-check.ts";
@@ -246,13 +247,17 @@ class Deployment {
       plan.removals.some(({ isOldVersion }) => isOldVersion !== true);
     const waits = isMoreToCome || !this.#options.isDetached;
     if (waits && this.#options.isDetached && !this.#options.isQuiet)
-      this.#context.tell("Waiting for the pre-deploy hooks before the other services change\n");
+      this.#context.report({
+        kind: "progress",
+        text: "Waiting for the pre-deploy hooks before the other services change",
+      });
     const starting = first.flatMap(({ wanted }) => (hooks.has(wanted.name) ? [] : [wanted.name]));
     const updated = input.initial.services.map(nameOf).filter((name) => starting.includes(name));
     if (updated.length > 0 && !this.#options.isQuiet)
-      this.#context.tell(
-        `Updating before the hooks, which depend on them: ${updated.join(", ")}\n`,
-      );
+      this.#context.report({
+        kind: "progress",
+        text: `Updating before the hooks, which depend on them: ${updated.join(", ")}`,
+      });
     const changed = new Set([
       ...first.map(({ wanted }) => wanted.name),
       ...this.#written,
@@ -289,9 +294,10 @@ class Deployment {
         if (!isAwaited(name, condition)) continue;
         if (group.some((member) => member.name === name)) {
           const why = "they hand over a port, a route or data";
-          this.#context.tell(
-            `Note: ${name} is deployed together with a service that depends on it, because ${why}\n`,
-          );
+          this.#context.report({
+            kind: "note",
+            text: `${name} is deployed together with a service that depends on it, because ${why}`,
+          });
           continue;
         }
         const wasOptional = isOptional.get(name);
@@ -335,7 +341,7 @@ class Deployment {
       const isShownLive =
         !isDetached && isOnOneTerminal(this.#context) && ["create", "update"].includes(change.kind);
       const onApplied = (service: Service | undefined): void => {
-        if (!isQuiet && !isShownLive) this.#context.write(describeChange(change));
+        if (!isQuiet && !isShownLive) reportActivity(this.#context, describeChange(change));
         if (service === undefined || change.kind === "remove") return;
         this.#expected.addWritten(service);
         // If the service's own update is in a later transaction, it hits a version conflict and is planned again.
@@ -373,7 +379,7 @@ class Deployment {
     const { input, compose } = this.#prepared;
     const present = await loadPresent(this.#context, input.stack.name);
     // Warnings were shown with the first plan.
-    const quiet = { ...this.#context, report: () => undefined, tell: () => undefined };
+    const quiet = { ...this.#context, report: () => undefined };
     try {
       this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
       // Services that were new together in the first plan can now look like a writer that joins another.

@@ -7,7 +7,6 @@ import { leaseRecords } from "@swarmkit/spec/records";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   describeUnconfirmedStop,
@@ -47,7 +46,7 @@ export async function awaitGone(
         }
         if (message.events.some(({ object }) => object?.node)) left = await list();
       }
-      for (const warning of left.warnings) context.tell(`Warning: ${toPrintable(warning)}\n`);
+      for (const warning of left.warnings) context.report({ kind: "warning", text: warning });
     },
   });
 }

@@ -101,9 +101,10 @@ export class DeploymentLease {
     if (this.#isTracked && steps.length > 1) {
       const names = nameSome([...new Set(steps.map(({ name }) => name))]);
       const why = "the change is too large, or a manager runs an earlier release";
-      this.#context.tell(
-        `Warning: ${names} cannot change in one transaction: ${why}; if this command is stopped now, repeat it\n`,
-      );
+      this.#context.report({
+        kind: "warning",
+        text: `${names} cannot change in one transaction: ${why}; if this command is stopped now, repeat it`,
+      });
     }
     await applyOneByOne(this.#context, steps, () => this.check());
     await this.setPending(this.#listPendingAfter(steps));

@@ -4,6 +4,7 @@ import { withIntent } from "@swarmkit/spec/admission";
 import { CliError } from "../../base/errors.ts";
 import { hasStatus, ignoring, RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import { reportActivity } from "../../operations/progress-output.ts";
 import type { Removal, RemovedKind } from "../plan/find-removals.ts";
 import { awaitGone, withRuns } from "./await-gone.ts";
 import type { DeploymentLease } from "./deployment-lease.ts";
@@ -37,7 +38,7 @@ export async function removeParts(
   const remove = async (removal: Removal): Promise<void> => {
     const { kind, name } = removal;
     for (const lease of leases) await lease.check();
-    if (!isQuiet) context.write(`${words[kind]} ${name}\n`);
+    if (!isQuiet) reportActivity(context, `${words[kind]} ${name}`);
     try {
       await removeOne(context, removal);
     } catch (error) {
@@ -60,7 +61,7 @@ export async function removeParts(
     name,
     request: { removeService: { serviceId } },
     isFinal: true,
-    onApplied: () => context.write(isQuiet ? "" : `${words.service} ${name}\n`),
+    onApplied: () => reportActivity(context, isQuiet ? "" : `${words.service} ${name}`),
   }));
   for (const other of leases.slice(1)) await other.check();
   const isDone =

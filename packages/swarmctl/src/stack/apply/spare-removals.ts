@@ -15,7 +15,7 @@ import { ofStack } from "../present.ts";
 
 /** Returns the removals of a deployment's last plan that are safe now. */
 export function listSafeRemovals(
-  { tell }: CommandContext,
+  { report }: CommandContext,
   { input, plan }: Prepared,
   isDetached: boolean,
 ): readonly Removal[] {
@@ -42,9 +42,10 @@ export function listSafeRemovals(
   if (isHeld) for (const { id, kind } of removals) if (kind === "service") needed.add(id);
   for (const { id, isOldVersion, kind, name } of removals) {
     if (needed.has(id) && isOldVersion !== true)
-      tell(
-        `Note: ${kind} ${name} is kept for ${kind === "service" ? "the old version" : "a rollback"}; deploy with --prune again when the update has completed\n`,
-      );
+      report({
+        kind: "note",
+        text: `${kind} ${name} is kept for ${kind === "service" ? "the old version" : "a rollback"}; deploy with --prune again when the update has completed`,
+      });
   }
   return removals.filter(({ id }) => !needed.has(id));
 }

@@ -4,7 +4,6 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { monitorMs } from "@swarmkit/spec/deployments";
 import { CliError } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
-import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { isSettling, type Outcome, outcomes, toOutcome } from "../../operations/rollout/outcome.ts";
@@ -88,7 +87,7 @@ export class StackWait {
       const error = await this.#explain(failure);
       if (!isTolerated(name) || error.kind !== "not-converged")
         throw await this.#conclude({ failure, error });
-      this.#context.tell(`Warning: ${toPrintable(error.message)}\n`);
+      this.#context.report({ kind: "warning", text: error.message });
       this.#forget(name);
     }
   }
@@ -125,7 +124,7 @@ export class StackWait {
     });
     if (verdict.kind !== "rolled-back" || names.length === 0) return first;
     const line = `${watched.name} was rolled back; waiting for the updates in progress: ${names.join(", ")}`;
-    if (!this.#isQuiet) this.#context.tell(`${line}\n`);
+    if (!this.#isQuiet) this.#context.report({ kind: "progress", text: line });
     const next = await this.#watch?.settle(this.#written);
     const failure =
       next && toOutcome(next.watched) === "failed" ? next : this.#findCause(first.failure);

@@ -38,19 +38,19 @@ export function describeChange(change: ServiceChange): string {
   const { name } = change.wanted;
   switch (change.kind) {
     case "create":
-      return `Creating service ${name}\n`;
+      return `Creating service ${name}`;
     case "update":
-      return `Updating service ${name} (id: ${change.service.id})\n`;
+      return `Updating service ${name} (id: ${change.service.id})`;
     case "resume":
       return "";
     case "release": {
       const hasRoutes = routesOf(change.spec).length < routesOf(change.service.spec).length;
-      return `Moving ${hasRoutes ? "routes" : "published ports"} from service ${nameOf(change.service)} to ${name}\n`;
+      return `Moving ${hasRoutes ? "routes" : "published ports"} from service ${nameOf(change.service)} to ${name}`;
     }
     case "replace":
-      return `Replacing service ${name}\n`;
+      return `Replacing service ${name}`;
     case "remove":
-      return `Removing service ${nameOf(change.service)}\n`;
+      return `Removing service ${nameOf(change.service)}`;
   }
 }
 

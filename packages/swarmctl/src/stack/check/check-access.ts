@@ -88,11 +88,7 @@ async function assumeImages(
   const known = unfoldPresent(byName(ofStack(present.services, stack)), pulled);
   const facts = { flags: { noResolveImage: true }, present: known, kept: new Map() };
   // The real lookup repeats the warnings.
-  const found = await findImages(
-    { ...context, report: () => undefined, tell: () => undefined },
-    pulled,
-    facts,
-  );
+  const found = await findImages({ ...context, report: () => undefined }, pulled, facts);
   return new Map([...found, ...built.map(({ name }) => [name, withNewImage] as const)]);
 }
 

@@ -3,7 +3,7 @@
 import { isJob } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import { nameSome } from "@swarmkit/spec/parse";
-import { toPrintable } from "../../format/printable.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { type ServiceStep, toPlannedSpec } from "../plan/service-plan.ts";
 import type { Present } from "../present.ts";
@@ -41,13 +41,18 @@ export function checkReruns({ services }: StackPlan, { tasks }: Present, problem
 }
 
 /** A command can finish long after its deployment, so this is said beforehand of new services that may not be servers. */
-export function describeRestarts({ services }: StackPlan): string {
+export function describeRestarts({ services }: StackPlan): readonly Message[] {
   const keys = services
     .filter((step) => step.kind === "create" && restartsByDefault(step))
     .map(({ wanted }) => wanted)
     .filter(({ spec }) => !spec.endpoint?.ports?.length)
     .filter(({ spec }) => (spec.task?.container?.healthcheck?.test?.[0] ?? "NONE") === "NONE")
     .map(({ key }) => key);
-  if (keys.length === 0) return "";
-  return `Note: unlike Compose, a swarm restarts ${toPrintable(nameSome(keys))} after every exit; ${restartRemedy}\n`;
+  if (keys.length === 0) return [];
+  return [
+    {
+      kind: "note",
+      text: `unlike Compose, a swarm restarts ${nameSome(keys)} after every exit; ${restartRemedy}`,
+    },
+  ];
 }

@@ -1,10 +1,10 @@
 // Tells which of a deployment's services would run nothing but canaries.
 
-import { toPrintable } from "@swarmkit/spec/text";
 import { countCanaries } from "@swarmkit/spec/update-rules";
+import type { Message } from "../../view-model/steps.ts";
 import type { StackPlan } from "../plan/plan.ts";
 
-export function describeWholeCanaries({ services }: StackPlan): string {
+export function describeWholeCanaries({ services }: StackPlan): readonly Message[] {
   const names = services.flatMap((step) => {
     if (step.kind !== "update" || !step.changes.replacesTasks) return [];
     // A lower replica count waits for the promotion.
@@ -14,6 +14,11 @@ export function describeWholeCanaries({ services }: StackPlan): string {
     const isWhole = replicas > 0 && countCanaries(step.spec, replicas) >= replicas;
     return isWhole ? step.wanted.key : [];
   });
-  if (names.length === 0) return "";
-  return `Note: every replica of ${toPrintable(names.join(", "))} is a canary, so the new version takes all traffic before you promote it. To keep the previous version serving, raise deploy.replicas\n`;
+  if (names.length === 0) return [];
+  return [
+    {
+      kind: "note",
+      text: `every replica of ${names.join(", ")} is a canary, so the new version takes all traffic before you promote it. To keep the previous version serving, raise deploy.replicas`,
+    },
+  ];
 }

@@ -3,15 +3,15 @@
 import type { ClusterSpec } from "@swarmkit/proto/types";
 import { statesHealthCheck } from "@swarmkit/spec/proof";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { toPrintable } from "@swarmkit/spec/text";
 import { hasSafeUpdates } from "@swarmkit/spec/update-rules";
+import type { Message } from "../../view-model/steps.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 
 export function describeUnchecked(
   { services }: StackPlan,
   cluster: ClusterSpec | undefined,
-): string {
+): readonly Message[] {
   const names = services
     .filter(
       (step) => step.kind !== "keep" && (step.kind !== "update" || step.changes.replacesTasks),
@@ -21,6 +21,11 @@ export function describeUnchecked(
       return hasSafeUpdates(spec, cluster) && !isCronJob(spec) && !statesHealthCheck(spec.task);
     })
     .map(({ wanted }) => wanted.key);
-  if (names.length === 0) return "";
-  return `Note: no healthcheck in the files for ${toPrintable(names.join(", "))}. Unless the image has one, nothing catches a release that keeps running but returns errors or hangs\n`;
+  if (names.length === 0) return [];
+  return [
+    {
+      kind: "note",
+      text: `no healthcheck in the files for ${names.join(", ")}. Unless the image has one, nothing catches a release that keeps running but returns errors or hangs`,
+    },
+  ];
 }

@@ -9,8 +9,8 @@ import { protectDataRow, readSetting } from "@swarmkit/spec/defaults";
 import { declinesStickyVolumes } from "@swarmkit/spec/directories";
 import { hasMarkedMounts } from "@swarmkit/spec/kept-mounts";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { toPrintable } from "@swarmkit/spec/text";
 import { describeScratch } from "../../format/local-data/scratch.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { type ServiceStep, toPlannedSpec } from "../plan/service-plan.ts";
 
@@ -21,12 +21,12 @@ export function describeWaits(
   { services }: StackPlan,
   cluster: ClusterSpec | undefined,
   isTerminal: boolean,
-): string {
+): readonly Message[] {
   const waiting = services.filter((step) => listTies(toPlannedSpec(step), cluster).length > 0);
   const isKnown = (step: ServiceStep): boolean =>
     step.kind === "keep" ||
     (isTerminal && step.kind !== "create" && listTies(step.service.spec, cluster).length > 0);
-  if (waiting.every(isKnown)) return "";
+  if (waiting.every(isKnown)) return [];
   const names = waiting.map((step) => {
     const spec = toPlannedSpec(step);
     const mayBeShare = listTies(spec, cluster).every(
@@ -34,14 +34,19 @@ export function describeWaits(
     );
     return `${step.wanted.key}${mayBeShare ? " (unless it is on a share)" : ""}`;
   });
-  return `Note: if the host with their data fails, these services wait for it: ${toPrintable(names.join(", "))}. One that has yet to write its first file starts elsewhere instead. ${markAdvice}\n`;
+  return [
+    {
+      kind: "note",
+      text: `if the host with their data fails, these services wait for it: ${names.join(", ")}. One that has yet to write its first file starts elsewhere instead. ${markAdvice}`,
+    },
+  ];
 }
 
 export function describeAssumedScratch(
   { services }: StackPlan,
   cluster: ClusterSpec | undefined,
   projectPaths: readonly string[] = [],
-): string {
+): readonly Message[] {
   return describeScratch(
     services.flatMap((step) => {
       const spec = toPlannedSpec(step);
@@ -56,14 +61,19 @@ export function describeAssumedScratch(
 export function describeRunVolumes(
   { services }: StackPlan,
   cluster: ClusterSpec | undefined,
-): string {
+): readonly Message[] {
   const names = services
     .filter((step) => step.kind === "create")
     .filter((step) => isCronJob(toPlannedSpec(step)) || isJob(toPlannedSpec(step)))
     .filter((step) => readSetting(protectDataRow, toPlannedSpec(step), cluster))
     .map(({ wanted }) => wanted.key);
-  if (names.length === 0) return "";
-  return `Note: each run of these jobs discards its files in anonymous volumes and in any VOLUME of its image: ${toPrintable(names.join(", "))}. To keep them, mount a named volume there\n`;
+  if (names.length === 0) return [];
+  return [
+    {
+      kind: "note",
+      text: `each run of these jobs discards its files in anonymous volumes and in any VOLUME of its image: ${names.join(", ")}. To keep them, mount a named volume there`,
+    },
+  ];
 }
 
 /** Names the services that the plan could not, because only their nodes know their images' volumes. */
@@ -71,7 +81,7 @@ export function describeNewWaits(
   planned: readonly ServiceSpec[],
   before: readonly Task[],
   after: readonly Task[],
-): string {
+): readonly Message[] {
   const keepsAny = (tasks: readonly Task[], name: string): boolean =>
     tasks.some((it) => it.serviceAnnotations.name === name && hasMarkedMounts(it.spec));
   const names = planned
@@ -79,8 +89,13 @@ export function describeNewWaits(
     .filter((spec) => listWritableMounts(spec).length === 0)
     .map(({ annotations }) => annotations.name)
     .filter((name) => keepsAny(after, name) && !keepsAny(before, name));
-  if (names.length === 0) return "";
-  return `Note: these services have data in a VOLUME of their image, and wait for its host if that fails: ${toPrintable(names.join(", "))}. ${markAdvice}\n`;
+  if (names.length === 0) return [];
+  return [
+    {
+      kind: "note",
+      text: `these services have data in a VOLUME of their image, and wait for its host if that fails: ${names.join(", ")}. ${markAdvice}`,
+    },
+  ];
 }
 
 /** The leader turns the anonymous volumes into named ones. */

@@ -1,6 +1,7 @@
 import { Problems } from "@swarmkit/spec/compose";
 import { describe, expect, test } from "vitest";
 import { CliError } from "../../base/errors.ts";
+import { printSteps } from "../../operations/command/print-steps.ts";
 import { runSwarmctl } from "../../testing/run-swarmctl.ts";
 import { reportProblems } from "./report-problems.ts";
 
@@ -14,7 +15,7 @@ function report(kinds: readonly ("refuse" | "cannot" | "warn")[], judgement = {}
   }
   const lines: string[] = [];
   try {
-    reportProblems({ tell: (line) => lines.push(line) }, problems, judgement);
+    reportProblems(printingTo(lines), problems, judgement);
     return { lines, error: undefined };
   } catch (error) {
     return { lines, error: error instanceof CliError ? error.message : error };
@@ -70,8 +71,13 @@ test("the same problem in thirty services is reported in one line", () => {
     problems.warn(place, { ...text, what: `services.web${line}.build is ignored` });
   }
   const lines: string[] = [];
-  reportProblems({ tell: (told) => lines.push(told) }, problems);
+  reportProblems(printingTo(lines), problems);
   expect(lines).toEqual([
     "Warning: compose.yaml:1:5: services.web1.build is ignored (and 29 more like it): it is so; change it\n",
   ]);
 });
+
+function printingTo(lines: string[]): Parameters<typeof reportProblems>[0] {
+  const print = (text: string): void => void lines.push(text);
+  return { report: printSteps({ tell: print, write: print }) };
+}

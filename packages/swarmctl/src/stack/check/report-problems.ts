@@ -1,10 +1,9 @@
 // Reports all problems in Compose files at once, each with its location.
 
-import { formatFinding } from "@swarmkit/spec/admission";
 import type { Problem, Problems } from "@swarmkit/spec/compose";
 import { CliError, type ErrorParts, formatError } from "../../base/errors.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import type { Message } from "../../view-model/steps.ts";
 
 interface Judgement {
   /** Unsupported options are ignored with a warning. */
@@ -15,7 +14,7 @@ interface Judgement {
 
 /** Throws CliError if any problem is fatal. */
 export function reportProblems(
-  { tell }: Pick<CommandContext, "tell">,
+  { report }: Pick<CommandContext, "report">,
   problems: Pick<Problems, "all" | "count">,
   { isLenient = false, isStrict = false }: Judgement = {},
 ): void {
@@ -24,12 +23,13 @@ export function reportProblems(
   const groups = groupAlike(problems.all);
   const fatal = groups.filter(([first]) => isFatal(first));
   for (const [first, more] of groups) {
-    if (!isFatal(first)) tell(`Warning: ${formatParts(toParts(first, more))}\n`);
+    if (!isFatal(first)) report(toMessage("warning", toParts(first, more)));
   }
   const last = fatal.at(-1);
   if (last === undefined) return;
   for (const [first, more] of fatal.slice(0, -1)) {
-    tell(`${formatError("Error", toParts(first, more))}\n`);
+    const parts = toParts(first, more);
+    report(toMessage("error", parts), { tell: `${formatError("Error", parts)}\n` });
   }
   throw new CliError("failed", toParts(...last));
 }
@@ -55,6 +55,6 @@ function toParts({ place, what, why, remedy }: Problem, more: number): ErrorPart
   return { what: `${where}${what}${others}`, why, remedy };
 }
 
-function formatParts({ what, why, remedy }: ErrorParts): string {
-  return toPrintable(`${what}: ${formatFinding({ reason: why, remedy })}`);
+function toMessage(kind: Message["kind"], { what, why, remedy }: ErrorParts): Message {
+  return { kind, text: `${what}: ${why}`, remedy };
 }

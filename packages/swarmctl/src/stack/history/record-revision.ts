@@ -10,7 +10,6 @@ import {
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
 import { hasStatus, isOutOfSequence, RpcError, skipFailure } from "../../client/rpc-error.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { isNewRevision, writeMessage } from "../../operations/history/messages.ts";
 import { DeploymentLease, type LeaseTerms } from "../apply/deployment-lease.ts";
@@ -315,7 +314,7 @@ async function describeServices(
 }
 
 /** The history must not turn a successful deployment into a failure. The next one records what is missing. */
-async function tolerate({ tell }: CommandContext, recording: Promise<void>): Promise<void> {
+async function tolerate({ report }: CommandContext, recording: Promise<void>): Promise<void> {
   try {
     await recording;
   } catch (error) {
@@ -323,6 +322,6 @@ async function tolerate({ tell }: CommandContext, recording: Promise<void>): Pro
       throw error;
     // A concurrent deployment has recorded the same state, or `stack rm` has removed the history.
     if (hasStatus(error, "ALREADY_EXISTS", "NOT_FOUND") || isOutOfSequence(error)) return;
-    tell(`Warning: the stack's history was not updated: ${toPrintable(error.message)}\n`);
+    report({ kind: "warning", text: `the stack's history was not updated: ${error.message}` });
   }
 }

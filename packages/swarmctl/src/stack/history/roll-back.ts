@@ -6,6 +6,7 @@ import { checkStackVisible } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toAcceptedCodes } from "../../operations/history/obstacles.ts";
 import { findRevision } from "../../operations/history/revision-flag.ts";
+import { reportActivity } from "../../operations/progress-output.ts";
 import { confirmRisks } from "../../operations/risks.ts";
 import { awaitGone } from "../apply/await-gone.ts";
 import type { DeploymentLease } from "../apply/deployment-lease.ts";
@@ -140,7 +141,7 @@ async function restoreAll(
     isFinal: true,
     onApplied(service) {
       if (step.kind === "remove")
-        context.write(isQuiet ? "" : `Removing service ${nameStep(step)}\n`);
+        reportActivity(context, isQuiet ? "" : `Removing service ${nameStep(step)}`);
       // A restored job has not been started, so the result of its last run says nothing about the rollback.
       else if (service !== undefined && (step.kind === "create" || !isJob(service.spec))) {
         wait.addWritten(service);

@@ -9,6 +9,7 @@ import { toStringMap } from "@swarmkit/spec/records";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { inspectPath } from "../../operations/local-data/volume-index.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { HomeFacts } from "./choose-home.ts";
 import { hasLocalFiles, inspectExcept } from "./home-contents.ts";
 import { type Destination, nameMount, type RelativeMount, resolveIn } from "./relative-mounts.ts";
@@ -31,9 +32,9 @@ export async function describeEmptyStart(
   context: CommandContext,
   home: StackHome,
   facts: HomeFacts,
-): Promise<string> {
+): Promise<readonly Message[]> {
   const node = findHost(facts.present.nodes, home);
-  if (node === undefined) return "";
+  if (node === undefined) return [];
   const empty = new Set<string>();
   for (const mount of facts.relative.filter((it) => isProtectedData(it, facts))) {
     const path = resolveIn(home, mount);
@@ -42,8 +43,13 @@ export async function describeEmptyStart(
     const found = await inspectExcept(context, node, path, []);
     if (found?.hasOwnFiles === false) empty.add(mount.written);
   }
-  if (empty.size === 0) return "";
-  return `Note: ${nameSome([...empty])} ${empty.size === 1 ? "starts" : "start"} empty on ${home.hostname}. If the project has run on a server, use its files with --home NODE:DIRECTORY\n`;
+  if (empty.size === 0) return [];
+  return [
+    {
+      kind: "note",
+      text: `${nameSome([...empty])} ${empty.size === 1 ? "starts" : "start"} empty on ${home.hostname}. If the project has run on a server, use its files with --home NODE:DIRECTORY`,
+    },
+  ];
 }
 
 /** A checkout on a node may be where the project has run before it got its home. */

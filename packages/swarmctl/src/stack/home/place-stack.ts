@@ -18,6 +18,7 @@ import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import type { Risk } from "../../operations/risks.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { StackFiles } from "../load/load-files.ts";
 import { loadPresent, nameOf, ofStack } from "../present.ts";
 import { describeEmptyStart } from "./check-checkout.ts";
@@ -62,7 +63,7 @@ export interface PlacedStack {
   /** The labels of the home's record, for dry runs. */
   readonly home: Readonly<Record<string, string>>;
   /** Says where the home is, unless it is known to be this checkout. */
-  readonly note: string;
+  readonly notes: readonly Message[];
   readonly risks?: readonly Risk[];
   /** The host paths that relative bind mounts refer to. */
   readonly projectPaths?: readonly string[];
@@ -78,7 +79,7 @@ export async function placeStack(
   options: HomeOptions,
   problems: Problems,
 ): Promise<PlacedStack> {
-  const homeless = { stack, home: {}, note: "", recordHome: () => Promise.resolve() };
+  const homeless = { stack, home: {}, notes: [], recordHome: () => Promise.resolve() };
   const relative = listRelativeMounts(context, options.files, stack);
   const stored = await loadHome(context, stack.name);
   if (relative.length === 0 && stored === undefined && options.adopted === undefined)
@@ -119,12 +120,12 @@ export async function placeStack(
   const isHere = facts.self === node && home.directory === local.directory;
   const isNews = !isHere || old === undefined || forced !== undefined;
   const isNew = !isHere && old === undefined && risks.length === 0;
-  const empty = isNew ? await describeEmptyStart(context, home, facts) : "";
+  const empty = isNew ? await describeEmptyStart(context, home, facts) : [];
   return {
     stack: { ...stack, services },
     risks,
     home: homeRecords.toLabels(home),
-    note: isNews ? describeHome(home, services, relative.length > 0, isHere) + empty : "",
+    notes: isNews ? [...describeHome(home, services, relative.length > 0, isHere), ...empty] : [],
     projectPaths: home.relativePaths,
     confirmsCopies: doubtful.length > 0,
     recordHome: async () => {
@@ -155,7 +156,7 @@ function describeHome(
   services: readonly StackService[],
   hasRelativePaths: boolean,
   isHere: boolean,
-): string {
+): readonly Message[] {
   const bound = services
     .filter(
       (it) =>
@@ -164,10 +165,12 @@ function describeHome(
     )
     .map(({ key }) => key);
   if (!hasRelativePaths)
-    return bound.length === 0 ? "" : `Only ${home.hostname} runs ${nameSome(bound)}\n`;
+    return bound.length === 0
+      ? []
+      : [{ kind: "info", text: `Only ${home.hostname} runs ${nameSome(bound)}` }];
   const where = `${home.directory} on ${home.hostname}${isHere ? "" : ", not to this checkout"}`;
   const users = bound.length === 0 ? "" : `; that node runs ${nameSome(bound)}`;
-  return `Relative bind mounts refer to ${where}${users}\n`;
+  return [{ kind: "info", text: `Relative bind mounts refer to ${where}${users}` }];
 }
 
 /** One project directory runs as one stack. That is easy to get wrong, because the name defaults to the directory's. */

@@ -18,10 +18,10 @@ import { foldsBuilds, withFoldedLog } from "./build-log.ts";
 /** The images of one deployment, by service name. Services can share one. */
 export class BuiltImages {
   readonly #byService = new Map<string, LocalImage>();
-  #folded = "";
+  readonly #folded: string[] = [];
 
   /** A line for each build whose log was folded. */
-  get folded(): string {
+  get folded(): readonly string[] {
     return this.#folded;
   }
 
@@ -58,7 +58,9 @@ export class BuiltImages {
         },
       );
       if (foldsBuilds(context))
-        this.#folded += `${marks.good} Built ${subject} (${formatElapsed(context.now() - startedMs)})\n`;
+        this.#folded.push(
+          `${marks.good} Built ${subject} (${formatElapsed(context.now() - startedMs)})`,
+        );
       const image = await toLocalImage(saved, { wanted: build.image, name }, nodes);
       byName.set(build.image, image);
       this.#byService.set(service.name, image);
@@ -86,7 +88,7 @@ async function runBuild(
     engine.build(command, { onOutput, signal: context.signal });
   if (isQuiet) return await build(() => undefined);
   if (foldsBuilds(context)) return await withFoldedLog(context, title, build);
-  context.tell(`${title}\n`);
+  context.report({ kind: "progress", text: title });
   return await build();
 }
 
@@ -105,7 +107,7 @@ function orderBuilds(services: readonly StackService[]): readonly StackService[]
 
 /** An image has one platform: the service's own, or the most common one among the nodes that may run it. */
 function choosePlatform(
-  { tell }: CommandContext,
+  { report }: CommandContext,
   { build, key, spec }: StackService,
   nodes: readonly Node[],
 ): string {
@@ -130,9 +132,10 @@ function choosePlatform(
     });
   }
   if (groups.length > 1)
-    tell(
-      `Note: the nodes differ, so services.${key} runs only on ${chosen}; set platform to choose\n`,
-    );
+    report({
+      kind: "note",
+      text: `the nodes differ, so services.${key} runs only on ${chosen}; set platform to choose`,
+    });
   return chosen;
 }
 

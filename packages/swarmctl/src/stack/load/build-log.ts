@@ -26,7 +26,7 @@ export async function withFoldedLog<T>(
   title: string,
   build: (onOutput: (text: string) => void) => Promise<T>,
 ): Promise<T> {
-  const { now, pause, tell, terminal } = context;
+  const { now, pause, report, terminal } = context;
   const [log, startedMs, over] = [new BuildLog(), now(), new AbortController()];
   const animate = async (): Promise<void> => {
     for (; !over.signal.aborted; await pause(frameMs, over.signal)) {
@@ -40,7 +40,11 @@ export async function withFoldedLog<T>(
   try {
     return await build((text) => log.add(text));
   } catch (error) {
-    if (!(error instanceof CliError) || error.kind !== "interrupted") tell(`${title}\n${log.text}`);
+    if (!(error instanceof CliError) || error.kind !== "interrupted")
+      report(
+        { kind: "log", title, lines: log.text.split("\n") },
+        { tell: `${title}\n${log.text}` },
+      );
     throw error;
   } finally {
     over.abort();

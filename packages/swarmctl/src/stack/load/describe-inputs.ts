@@ -9,6 +9,7 @@ import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { toPrintable } from "../../format/printable.ts";
 import { formatPorts } from "../../format/rows/ports.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import type { Message } from "../../view-model/steps.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 import type { BuiltImages } from "./build-images.ts";
@@ -38,8 +39,9 @@ export function describeInputs(
   plan: StackPlan,
   { folded }: BuiltImages,
   isDryRun: boolean,
-): string {
-  if (terminal === undefined || isDryRun) return folded + describePorts(plan);
+): readonly Message[] {
+  const built = folded.map((text): Message => ({ kind: "info", text }));
+  if (terminal === undefined || isDryRun) return [...built, ...describePorts(plan)];
   const services = plan.services.filter(({ kind }) => kind !== "keep");
   const keysOf = (spec: ServiceSpec): string =>
     listPorts(spec)
@@ -48,29 +50,26 @@ export function describeInputs(
   const republished = services.filter(
     (step) => step.kind === "create" || keysOf(step.service.spec) !== keysOf(toPlannedSpec(step)),
   );
-  return services.length === 0 ? "" : folded + describePorts({ services: republished });
+  return services.length === 0 ? [] : [...built, ...describePorts({ services: republished })];
 }
 
 /** Returns a line for each service that publishes ports, and marks the ports that are not open yet. */
-function describePorts({ services }: Pick<StackPlan, "services">): string {
-  return services
-    .map((step) => {
-      const known = new Set(
-        step.kind === "create" ? [] : listPorts(step.service.spec).map(({ key }) => key),
-      );
-      const ports = listPorts(step.kind === "keep" ? step.service.spec : step.spec);
-      const groups = Map.groupBy(
-        ports,
-        ({ key, scope }) => `${scope}${known.has(key) ? "" : " (new)"}`,
-      );
-      const parts = [...groups].map(
-        ([scope, group]) => `${formatGroup(group.map(({ port }) => port))} ${scope}`,
-      );
-      return parts.length === 0
-        ? ""
-        : `${toPrintable(`Ports of ${step.wanted.name}: ${parts.join("; ")}`)}\n`;
-    })
-    .join("");
+function describePorts({ services }: Pick<StackPlan, "services">): readonly Message[] {
+  return services.flatMap((step): readonly Message[] => {
+    const known = new Set(
+      step.kind === "create" ? [] : listPorts(step.service.spec).map(({ key }) => key),
+    );
+    const ports = listPorts(step.kind === "keep" ? step.service.spec : step.spec);
+    const groups = Map.groupBy(
+      ports,
+      ({ key, scope }) => `${scope}${known.has(key) ? "" : " (new)"}`,
+    );
+    const parts = [...groups].map(
+      ([scope, group]) => `${formatGroup(group.map(({ port }) => port))} ${scope}`,
+    );
+    const text = `Ports of ${step.wanted.name}: ${parts.join("; ")}`;
+    return parts.length === 0 ? [] : [{ kind: "info", text }];
+  });
 }
 
 interface ScopedPort {
@@ -108,7 +107,7 @@ function formatGroup(ports: readonly PortConfig[]): string {
 
 /** A forgotten `--profile` leaves a deployed service on its old version or, with `--prune`, removes it. */
 export function warnOfInactiveServices(
-  { tell }: CommandContext,
+  { report }: CommandContext,
   { inactive }: LoadedProject,
   deployed: ReadonlyMap<string, Service>,
   prunes: boolean,
@@ -116,8 +115,9 @@ export function warnOfInactiveServices(
   for (const [name, [profile]] of inactive) {
     if (!deployed.has(name)) continue;
     const what = `service ${name} is ${prunes ? "removed" : "not updated"}`;
-    tell(
-      `Warning: ${toPrintable(`${what}: its profile is not enabled; use --profile ${profile} to deploy it`)}\n`,
-    );
+    report({
+      kind: "warning",
+      text: `${what}: its profile is not enabled; use --profile ${profile} to deploy it`,
+    });
   }
 }

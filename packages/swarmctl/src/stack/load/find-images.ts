@@ -125,7 +125,7 @@ async function findImage(
   // The file's pull_policy overrides the service's setting too.
   const held = isEveryTime && !isAlwaysPulled && !isLocal ? kept.get(part.name) : undefined;
   const change = await (held === undefined ? find({}) : keepImage(part, held, known, find));
-  context.tell(change.warning);
+  context.report(change.warnings);
   const isUnchanged = keeps || (held !== undefined && held.image === known?.task.container?.image);
   return withOwnPlatforms((wanted) =>
     withKnownLabel(change.apply(withKnown(wanted, known, isUnchanged)), known),

@@ -10,7 +10,6 @@ import { listParts } from "@swarmkit/spec/pods";
 import { formatAction } from "@swarmkit/spec/text";
 import { ignoring } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { ImageChange, ImageValues } from "../../operations/service/find-image-change.ts";
 
@@ -82,8 +81,11 @@ export async function keepImage(
     ? `run '${formatAction({ kind: "update-image", name: owner })}'`
     : "deploy it once with pull_policy: always";
   const remedy = `to update to the registry's ${imageOf(spec)}, ${how}`;
-  const text = toPrintable(`services.${key} ${state}${risk}; ${remedy}`);
-  return { ...kept, warning: `${kept.warning}${isGone ? "Warning" : "Note"}: ${text}\n` };
+  const text = `services.${key} ${state}${risk}`;
+  return {
+    ...kept,
+    warnings: [...kept.warnings, { kind: isGone ? "warning" : "note", text, remedy }],
+  };
 }
 
 function imageOf(spec: DeepPartial<ServiceSpec> | undefined): string {

@@ -10,7 +10,6 @@ import {
   listHostUses,
 } from "@swarmkit/spec/loans";
 import { ignoring } from "../../client/rpc-error.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Prepared } from "../check/plan-and-check.ts";
 import { withHome } from "../home/home-records.ts";
@@ -44,7 +43,7 @@ export async function offerLoans(
   const added = listLacking(state, stack, planned).filter(
     (loan) => !old.map(formatLoan).includes(formatLoan(loan)),
   );
-  const note = (text: string): void => context.tell(`Note: ${toPrintable(text)}\n`);
+  const note = (text: string): void => context.report({ kind: "note", text: text });
   const offered: Loan[] = [];
   for (const loan of added) {
     const obstacle = findObstacle(state, loan, added, planned);

@@ -50,7 +50,7 @@ export async function findProject(
     ));
   if (stack === undefined) return undefined;
   // Warnings about the files are for those who deploy them.
-  reportProblems({ tell: () => undefined }, problems);
+  reportProblems({ report: () => undefined }, problems);
   return { stack, toName: (key) => compose.toServiceName(stack, key) };
 }
 

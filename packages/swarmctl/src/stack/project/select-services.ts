@@ -6,7 +6,6 @@ import type { Stack, StackService } from "@swarmkit/spec/compose";
 import { formatShellLine, nameSome, suggest } from "@swarmkit/spec/parse";
 import { listParts } from "@swarmkit/spec/pods";
 import { CliError } from "../../base/errors.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import type { StackFiles } from "../load/load-files.ts";
@@ -46,7 +45,7 @@ export async function selectServices(
   }
   if (stopped.size > 0) {
     const line = formatShellLine(["swarmctl", "start", "-p", stack.name, ...stopped]);
-    context.tell(`Warning: ${toPrintable(`a dependency stays stopped; run '${line}'`)}\n`);
+    context.report({ kind: "warning", text: `a dependency stays stopped; run '${line}'` });
   }
   const names = new Set([...chosen].map(({ name }) => name));
   const services = stack.services

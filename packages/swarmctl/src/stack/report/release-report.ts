@@ -1,20 +1,16 @@
-// The last line of a deployment or a rollback on a terminal: its outcome, revision, duration and URLs.
+// The verdict of a deployment or a rollback: its outcome, revision, duration and URLs.
 
 import type { Service } from "@swarmkit/proto/types";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { nameSome } from "@swarmkit/spec/parse";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
-import { toPrintable } from "../../format/printable.ts";
-import { formatElapsed } from "../../format/progress.ts";
-import { marks } from "../../format/style.ts";
-import type { CommandContext } from "../../operations/command/context.ts";
+import type { CommandContext, Judge } from "../../operations/command/context.ts";
+import type { Verdict } from "../../view-model/steps.ts";
 import { hasHeldService, isSameRelease, specsOf } from "../history/judge-revisions.ts";
 import { loadStackHistory } from "../history/stack-history.ts";
 import { loadPresent, nameOf, ofStack } from "../present.ts";
 import { listUrls } from "./list-urls.ts";
-
-const urlsMax = 4;
 
 const wordings = {
   deployment: { noun: "Deployment", done: "Deployed", nothing: "Nothing was deployed" },
@@ -48,7 +44,7 @@ export function isOnOneTerminal({ outputs, terminal }: CommandContext): boolean 
   return terminal !== undefined && outputs.stdout.isTerminal;
 }
 
-/** Makes the command end with the line, whatever its outcome. Call the result just before the first change. */
+/** Makes the command end with a verdict, whatever its outcome. Call the result just before the first change. */
 export function reportRelease(
   context: CommandContext,
   kind: keyof typeof wordings,
@@ -56,13 +52,13 @@ export function reportRelease(
 ): (release: Release) => void {
   const { done, nothing, noun } = wordings[kind];
   let release: Release | undefined;
-  const toLastLine = async (error: unknown): Promise<string> => {
+  const judge: Judge = async (error) => {
     const failure = error instanceof CliError ? error.kind : error ? "failed" : undefined;
-    const elapsed = formatElapsed(context.now() - context.nowMs);
+    const base = { kind: "verdict", durationMs: context.now() - context.nowMs } as const;
     if (release === undefined)
-      return failure && failure !== "usage" ? `${marks.bad} ${nothing} (${elapsed})\n` : "";
+      return failure && failure !== "usage" ? { ...base, tone: "error", text: nothing } : undefined;
     const { stack, only, isUnchanged } = release;
-    // Without the result, a success could be a held update, and so it gets no line.
+    // Without the result, a success could be a held update, and so it gets no verdict.
     const loading =
       !failure || knownEnds.includes(failure) ? loadResult(context, release) : undefined;
     const {
@@ -72,29 +68,23 @@ export function reportRelease(
     } = (await (failure ? loading?.catch(skipFailure) : loading)) ?? {};
     const name = only ? nameSome(only) : stack;
     const subject = `${noun} of ${name}`;
-    const describe = (): string => {
-      if (failure === "interrupted") return `${marks.warning} ${subject} was interrupted`;
-      if (failure === "timeout") return `${marks.bad} ${subject} timed out`;
-      if (failure !== undefined) return `${marks.bad} ${subject} failed`;
-      if (detach && !isUnchanged) return `${marks.warning} ${subject} continues in the background`;
-      if (isHeld) return `${marks.warning} ${subject} is held`;
-      if (!isUnchanged) return `${marks.good} ${done} ${name}`;
-      if (only && only.length > 1) return `${marks.good} Services ${name} are up to date`;
-      return `${marks.good} ${only ? "Service" : "Stack"} ${name} is up to date`;
+    const describe = (): readonly [Verdict["tone"], string] => {
+      if (failure === "interrupted") return ["warning", `${subject} was interrupted`];
+      if (failure === "timeout") return ["error", `${subject} timed out`];
+      if (failure !== undefined) return ["error", `${subject} failed`];
+      if (detach && !isUnchanged) return ["warning", `${subject} continues in the background`];
+      if (isHeld) return ["warning", `${subject} is held`];
+      if (!isUnchanged) return ["ok", `${done} ${name}`];
+      if (only && only.length > 1) return ["ok", `Services ${name} are up to date`];
+      return ["ok", `${only ? "Service" : "Stack"} ${name} is up to date`];
     };
-    const facts = revision === undefined ? elapsed : `revision ${revision}, ${elapsed}`;
-    return `${toPrintable(`${describe()} (${facts})${formatUrls(failure ? [] : urls)}`)}\n`;
+    const [tone, text] = describe();
+    return { ...base, tone, text, revision, links: failure ? [] : urls };
   };
-  if (!quiet && !dryRun) context.terminal?.endWith(toLastLine);
+  if (!quiet && !dryRun) context.conclude?.(judge);
   return (begun) => {
     release = begun;
   };
-}
-
-/** No comma follows a URL, because a terminal would make it a part of the link. */
-function formatUrls(urls: readonly string[]): string {
-  const more = urls.length > urlsMax ? ` and ${urls.length - urlsMax} more` : "";
-  return urls.length === 0 ? "" : `: ${urls.slice(0, urlsMax).join(" ")}${more}`;
 }
 
 async function loadResult(context: CommandContext, { only, stack }: Release): Promise<Result> {

@@ -79,27 +79,28 @@ export async function planProject<Prepared extends Planned>(
 }
 
 /** With Compose, a value in front of a command is gone after it. */
-function tellShellValues({ tell }: CommandContext, { files, variables }: OpenProject): void {
+function tellShellValues({ report }: CommandContext, { files, variables }: OpenProject): void {
   const { fromShell, supplied } = files.loaded.variables;
   const names = supplied
     .filter(({ file, name }) => file === "" && fromShell.includes(name))
     .filter((it) => !variables.some((old) => keyOf(old) === keyOf(it) && old.value === it.value))
     .map(({ name }) => name);
   if (names.length > 0)
-    tell(
-      `Note: this deployment stores ${toPrintable(nameSome(names))} from your shell for later ones; to undo that, use 'swarmctl stack env rm' or 'set'\n`,
-    );
+    report({
+      kind: "note",
+      text: `this deployment stores ${nameSome(names)} from your shell for later ones; to undo that, use 'swarmctl stack env rm' or 'set'`,
+    });
 }
 
 function collectFiles(
-  { tell }: CommandContext,
+  { report }: CommandContext,
   { files, flags, recorded, stored }: OpenProject,
   input: PlanInput,
 ): PackedFiles | undefined {
   const data = packFiles({ ...recorded.collect(files, flags), images: listBuiltImages(input) });
   if (data !== undefined) return { data, limit: stored?.version.limit };
   const why = `with its configs, they exceed ${projectFilesBytesMax / 1024} KiB when compressed`;
-  tell(`Note: the swarm does not store the stack's files: ${why}\n`);
+  report({ kind: "note", text: `the swarm does not store the stack's files: ${why}` });
   return undefined;
 }
 
@@ -184,23 +185,25 @@ export async function storeWithRollback(
 
 /** For a rollback to a version that was deployed at `sinceMs`. */
 export function tellNewerVariables(
-  { tell }: CommandContext,
+  { report }: CommandContext,
   { variables }: GetProjectResponse,
   sinceMs: number,
 ): void {
   const later = variables.filter(({ updatedAt }) => toMs(updatedAt) > sinceMs);
   if (later.length === 0) return;
   const names = toPrintable(nameSome([...new Set(later.map(({ name }) => name))]));
-  tell(
-    `Note: the stored variables are not rolled back, so the next deployment uses the newer ${names}; to change that, run 'swarmctl stack env set'\n`,
-  );
+  report({
+    kind: "note",
+    text: `the stored variables are not rolled back, so the next deployment uses the newer ${names}; to change that, run 'swarmctl stack env set'`,
+  });
 }
 
 /** The data in the volumes that stay may be unusable without its passwords. */
 export async function tellKeptVariables(context: CommandContext, stack: string): Promise<void> {
   const { variables } = await findStoredProject(context.client, stack);
   if (variables.some(({ isRemoved }) => !isRemoved))
-    context.tell(
-      `Note: the stored variables of ${stack} are kept, like its volumes; to delete them, run 'swarmctl stack env rm --all -p ${stack}'\n`,
-    );
+    context.report({
+      kind: "note",
+      text: `the stored variables of ${stack} are kept, like its volumes; to delete them, run 'swarmctl stack env rm --all -p ${stack}'`,
+    });
 }

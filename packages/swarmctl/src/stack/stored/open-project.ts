@@ -5,7 +5,6 @@ import { combineLimits } from "@swarmkit/spec/admission";
 import type { LoadedProject } from "@swarmkit/spec/compose";
 import { nameSome } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
-import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type FlagRecords,
@@ -97,7 +96,7 @@ export async function openProject<Flags extends SourceFlags>(
   ]).catch(async (error: Error) => {
     // Invalid files have their own exit code, even without a manager.
     await loadStackFiles(recorded.context, flags, stack).catch((invalid: unknown) => {
-      given.tell(`Warning: the stored variables are unknown: ${toPrintable(error.message)}\n`);
+      given.report({ kind: "warning", text: `the stored variables are unknown: ${error.message}` });
       throw invalid;
     });
     throw error;
@@ -151,7 +150,10 @@ async function chooseSource<Flags extends SourceFlags>(
       remedy: `deploy from the project's directory, or add --revision ${revision} to undo the later deployments`,
     });
   if (flags.quiet !== true)
-    context.tell(`Stored files of revision ${revision}, by ${toPrintable(author)}\n`);
+    context.report({
+      kind: "progress",
+      text: `Stored files of revision ${revision}, by ${author}`,
+    });
   const { buildsAll, composeFiles, directory, profiles, uploadsBinds } = stored.project;
   const own = {
     file: composeFiles,

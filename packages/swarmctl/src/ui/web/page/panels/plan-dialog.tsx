@@ -178,7 +178,7 @@ function Progress({ isValid, answer, isApplying }: ProgressProps) {
       {plan && <Plan plan={plan} />}
       {isApplying && <Loading>Applying…</Loading>}
       {failure && <FailureNotice failure={failure} />}
-      <Output text={failure?.log} />
+      <Output text={failure?.log?.lines.join("\n")} />
     </div>
   );
 }
