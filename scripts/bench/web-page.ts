@@ -28,10 +28,13 @@ const screens = {
   "tasks of a service": "services/app-0/tasks",
 };
 
-/** Resolves with the time since navigation, after the first frame that has rows in the service table. */
+/** A row of the swarm: a stack's card, or a row of a table, which the overview of earlier releases starts with. */
+const row = ".stack-card, td";
+
+/** Resolves with the time since navigation, after the first frame that has such a row. */
 const watchFirstPaint = `window.firstPaint = new Promise((resolve) => {
   const observer = new MutationObserver(() => {
-    if (document.querySelector("td") === null) return;
+    if (document.querySelector("${row}") === null) return;
     observer.disconnect();
     requestAnimationFrame(() => setTimeout(() => resolve(performance.now())));
   });
@@ -91,7 +94,7 @@ async function* measureRound(
   yield ["- main-thread CPU until then", await readCpuMs()];
   for (const [name, path] of Object.entries(screens)) {
     await page.goto(new URL(`/#/${path}`, url).href);
-    await page.locator("td, canvas").first().waitFor();
+    await page.locator(`${row}, canvas`).first().waitFor();
     await setTimeout(warmUpMs, undefined, { signal });
     const [cpuMs, updates] = [await readCpuMs(), view.countUpdates()];
     await setTimeout(windowMs, undefined, { signal });

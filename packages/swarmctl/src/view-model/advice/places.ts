@@ -103,6 +103,18 @@ export const places: Readonly<Record<string, Place>> = {
   "web link": button("swarm", "Login link", "users", "--user"),
 };
 
+/** The messages in which a command does more than its place. */
+export const exceptions: ReadonlyMap<string, RegExp> = new Map([
+  // The page deploys the stored project, and not the user's own files.
+  ["stack deploy", /\b(?:build|checkout|directory|push|relative path|same files)/],
+  // The page refuses a restart that would continue a paused update.
+  ["service update --force", /\b(?:deploy the new version|run it again|hook again)/],
+  // These need a pipe.
+  ["service logs", /\bgrep\b/],
+  ["task exec", /\b(?:dump|save)\b/],
+  ["volume revert", /\bcommand that\b/],
+]);
+
 /** The commands that the page cannot replace, by the right that they need. */
 export const terminalCommands: Readonly<Record<Right | "none", readonly string[]>> = {
   none: names(`COMMAND, context, doctor, image ls, image outdated, login, network inspect, node df, ps,

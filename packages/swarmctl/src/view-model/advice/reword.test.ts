@@ -49,6 +49,7 @@ test.each([
     "if so, use [Roll back to revision 3 on shop](stacks/shop/history); if not, deploy a fix",
   ],
   ["run 'swarmctl service logs ../x?y'", "open [the logs of the service](services)"],
+  ["run 'swarmctl node update --label-rm a n1'", "use [Change labels on host: remove a](nodes/n1)"],
   ["run 'swarmctl node activate twin'", "use [Activate on the node](nodes)"],
 ])("%s becomes a link", (text, expected) => {
   expect(show(text)).toBe(expected);
@@ -65,8 +66,12 @@ test.each([
   expect(show(`run '${command}' now`)).toBe(`run \`${command}\` now`);
 });
 
-test("a deployment of the user's own files stays a command", () => {
-  expect(show("push it again with 'swarmctl stack deploy'")).toContain("`swarmctl stack deploy`");
+test.each([
+  "push it again with 'swarmctl stack deploy'",
+  "run 'swarmctl service update --force web' to deploy the new version",
+  "load the dump with 'swarmctl task exec'",
+])("%s needs more than the page's button", (text) => {
+  expect(show(text)).toBe(text.replaceAll("'", "`"));
 });
 
 test("only the command of the typed action becomes a button", () => {

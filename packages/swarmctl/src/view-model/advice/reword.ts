@@ -7,7 +7,7 @@ import type { ViewMirror } from "../mirror.ts";
 import { type Access, hasRight, isAdmin } from "../rights.ts";
 import type { Right } from "../tables.ts";
 import { findRow, toOffer } from "./offers.ts";
-import { type Place, places, terminalCommands } from "./places.ts";
+import { exceptions, type Place, places, terminalCommands } from "./places.ts";
 
 export type Part =
   /** A "name" is that of a button which is elsewhere, or which the user does not have. */
@@ -31,8 +31,6 @@ interface Replacement {
 /** A command can contain shell-quoted arguments. */
 const quoted =
   /(?:\b([Rr]un|[Rr]epeat) (?:the )?)?'((?:swarmctl |docker |--)(?:[ =]'[^' ][^']*'|[^'])+)'(?!\w)/g;
-/** The page deploys the stored project, which does not help where the message is about the user's own files. */
-const aboutCheckout = /\b(?:build|checkout|directory|push|relative path|same files)/;
 const adminSections = ["audit", "notifications", "users"];
 const tables = { nodes: "node", services: "service", stacks: "stack", tasks: "task" } as const;
 /** Longer texts are not searched, because the pattern can take quadratic time. */
@@ -80,9 +78,9 @@ function replace(
     if (access.isReadOnly) return { ...code, right };
     return { part: { kind: "button", text: label, action: offer }, verb: "use", right };
   }
-  const { name, place, right } = classify(words) ?? {};
-  const isOwn = name === "stack deploy" && aboutCheckout.test(text);
-  if (!place || offer === "terminal" || isOwn || (place.right && access.isReadOnly))
+  const { key = "", name, place, right } = classify(words) ?? {};
+  const isExcepted = exceptions.get(key)?.test(text);
+  if (!place || offer === "terminal" || isExcepted || (place.right && access.isReadOnly))
     return { ...code, right };
   const isHidden = adminSections.includes(place.path) && !isAdmin(access);
   const part = toLink(place, words.slice(name?.split(" ").length), mirror);
@@ -92,7 +90,7 @@ function replace(
 /** Returns undefined for an unknown command. `place` is absent if it needs a terminal. */
 export function classify(
   words: readonly string[],
-): { name: string; place?: Place; right: Right | undefined } | undefined {
+): { name: string; key?: string; place?: Place; right: Right | undefined } | undefined {
   const flags = words.filter((word) => word.startsWith("-"));
   const plain = words.filter((word) => !flags.includes(word));
   for (const name of [3, 2, 1].map((length) => plain.slice(0, length).join(" "))) {
@@ -100,9 +98,9 @@ export function classify(
       Object.hasOwn(places, it),
     );
     const place = key === undefined ? undefined : places[key];
-    if (place !== undefined) {
+    if (key !== undefined && place !== undefined) {
       const isCovered = flags.every((it) => key === `${name} ${it}` || place.flags.includes(it));
-      return { name, right: place.right, ...(isCovered && { place }) };
+      return { name, right: place.right, ...(isCovered && { key, place }) };
     }
     for (const right of ["none", "shell", "services", "swarm"] as const)
       if (terminalCommands[right].includes(name))
@@ -121,6 +119,8 @@ function toLink({ label, path, right }: Place, words: readonly string[], mirror:
   const revision = number && table === "stacks" ? ` to revision ${number}` : "";
   const replicas = label === "Scale" ? /=(\d+)$/.exec(words.at(-1) ?? "")?.[1] : undefined;
   const text = `${label}${revision}${replicas ? ` to ${replicas}` : ""} ${right ? "on" : "of"}`;
+  const [, verb, value] = /--(?:env|label)-(add|rm) (\S{1,80})/.exec(words.join(" ")) ?? [];
+  const edit = verb ? `: ${verb === "rm" ? "remove" : verb} ${value}` : "";
   // A task's command also accepts a service, or a slot such as `web.1`.
   for (const own of table === "tasks" ? ([table, "services"] as const) : [table]) {
     const rows: ReadonlyMap<string, { id: string; name: string }> = mirror[own].rows;
@@ -129,12 +129,12 @@ function toLink({ label, path, right }: Place, words: readonly string[], mirror:
     );
     if (row === undefined) continue;
     const segments = [own, encodeURIComponent(row.id), tab].filter(Boolean);
-    return { kind: "link", text: `${text} ${row.name}`, path: segments.join("/") };
+    return { kind: "link", text: `${text} ${row.name}${edit}`, path: segments.join("/") };
   }
   if (tab === "data")
     return { kind: "link", text: right ? `${label} under Backups` : label, path: "backups" };
   const list = table === "tasks" ? "services" : table;
-  return { kind: "link", text: `${text} the ${tables[table]}`, path: list };
+  return { kind: "link", text: `${text} the ${tables[table]}${edit}`, path: list };
 }
 
 function capitalize(text: string): string {

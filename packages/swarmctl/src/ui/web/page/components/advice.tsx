@@ -58,7 +58,7 @@ export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
     <div className="reason" key={why}>
       {why && (
         <p>
-          <Advice text={toSentence(why, false)} />
+          <Sentence text={why} />
         </p>
       )}
       {remedy && (
@@ -70,9 +70,16 @@ export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
   ));
 }
 
-/** A cause can start with a name, whose case must stay. */
-export function toSentence(clause: string, isRemedy: boolean): string {
-  const isWord =
-    isRemedy || /^(?:an?|the|its?|this|these|no|none|node|service|task|update) /.test(clause);
-  return (isWord ? capitalize(clause) : clause) + (/[.?!:]$/.test(clause) ? "" : ".");
+/** Capitalizes a clause and ends it with a period. It keeps the case of a name that starts a cause. */
+export function Sentence({ text }: { text: string }) {
+  const { mirror } = use(LiveContext) ?? nowhere;
+  const [word = ""] = text.split(/[ ,:]/, 1);
+  const isName =
+    !/^[a-z]+$/.test(word) ||
+    [mirror.services, mirror.stacks, mirror.nodes].some(({ rows }) => [...rows.values()].some(({ name }) => name === word));
+  return <Advice text={toSentence(text, !isName)} />;
+}
+
+export function toSentence(clause: string, isCapitalized: boolean): string {
+  return (isCapitalized ? capitalize(clause) : clause) + (/[.?!:]$/.test(clause) ? "" : ".");
 }

@@ -75,7 +75,7 @@ export function Table<Row extends { readonly id: string }>({
 }
 
 function sizeOf(width: Column<unknown>["width"]) {
-  return width === undefined ? { flex: 1 } : { flex: "none", width };
+  return width === undefined ? { flex: "var(--share, 1)" } : { flex: "none", width };
 }
 
 function RowCells<Row>({ row, columns }: { row: Row; columns: readonly Column<Row>[] }): ReactNode {

@@ -6,7 +6,7 @@ import { memo, useId, useState } from "react";
 import type { Part } from "../../../../view-model/advice/reword.ts";
 import type { ViewMirror } from "../../../../view-model/mirror.ts";
 import type { Problem } from "../../../../view-model/summaries.ts";
-import { Advice, Parts, Reasons, toSentence, useAdvice } from "../components/advice.tsx";
+import { Parts, Reasons, Sentence, toSentence, useAdvice } from "../components/advice.tsx";
 import { Icon } from "../components/icon.tsx";
 import { Time } from "../components/text.tsx";
 import { useLive, useMirror, useRows } from "../data/live.ts";
@@ -87,7 +87,7 @@ const Incident = memo(function Incident(props: { problem: Problem; showsLog: boo
       </header>
       {why !== title && (
         <p className="muted">
-          <Advice text={toSentence(why, false)} />
+          <Sentence text={why} />
         </p>
       )}
       <LastLines problem={problem} isAsked={showsLog} />
