@@ -1,7 +1,8 @@
 import { getCodec } from "@swarmkit/proto";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Excerpt, keepCause } from "./excerpt.ts";
+import { keepCause } from "../text/excerpts.ts";
+import { Excerpt } from "./excerpt.ts";
 
 const task = getCodec("Task").create({ spec: { container: { image: "app" } } });
 

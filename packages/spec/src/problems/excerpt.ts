@@ -8,14 +8,11 @@ import { findFailures, hasExitedEarly } from "./explain-failure.ts";
 
 /** The node of a failed task may be unreachable, and no report waits longer for it. */
 export const excerptWaitMsMax = 3000;
-/** Each excerpt is a request to a node, so a report has them only for its first problems. */
-export const excerptsMax = 5;
 const linesMax = 10;
 const lineLengthMax = 500;
 /** More than are shown, because a stack trace can follow the line that names the cause. */
 const readLinesMax = 50;
 const stackFrame = /^\s+at\s/;
-const errorWord = /error|exception|fatal|panic|fail|cannot|denied|refused|not found/i;
 
 /** Returns the task whose log explains this one: itself, or the one whose failure it follows. */
 export function findQuotedTask(
@@ -84,11 +81,4 @@ export class Excerpt {
 /** The ellipsis lets the leader recognize a value that is cut off. */
 function truncate(line: string): string {
   return line.length <= lineLengthMax ? line : `${line.slice(0, lineLengthMax).toWellFormed()}...`;
-}
-
-/** Shortens an excerpt to its last lines, or to those from the last line that reports an error. */
-export function keepCause(lines: readonly string[], count: number): readonly string[] {
-  const cause = lines.findLastIndex((line) => errorWord.test(line));
-  const start = Math.max(0, Math.min(cause < 0 ? Infinity : cause, lines.length - count));
-  return lines.slice(start, start + count);
 }

@@ -17,6 +17,7 @@ export {
   readLastAdvice,
   splitClauses,
 } from "./advice.ts";
+export { excerptsMax, keepCause } from "./excerpts.ts";
 export { type NamesById, nameSome, nodeName, serviceName } from "./names.ts";
 export {
   colorCodePattern,

@@ -1,11 +1,13 @@
 // What the page offers for each kind of remedy.
-import { swarmKey } from "@swarmkit/spec/backups";
 import type { Action as Remedy } from "@swarmkit/spec/text";
 import type { Action } from "../actions.ts";
 import type { ViewMirror } from "../mirror.ts";
 
 /** A "link" leads to the screen that `places.ts` has for the remedy's command. */
 export type Offer = Action | "link" | "terminal";
+
+/** Importing it from the backups' module would add the protocol's codecs to the first paint. */
+const swarmKey: typeof import("@swarmkit/spec/backups").swarmKey = "@swarm";
 
 /** Finds a row by its ID or name. A name that several rows share, as nodes can, identifies none. */
 export function findRow<Row extends { readonly id: string; readonly name: string }>(
@@ -28,6 +30,7 @@ export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer 
     case "prune":
     case "remove-stack":
     case "resume":
+    case "test-receiver":
       return { kind: remedy.kind, name: remedy.name };
     case "back-up-swarm":
       return { kind: "back-up", name: swarmKey };
@@ -48,7 +51,6 @@ export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer 
     case "add-key":
     case "restore":
     case "revert-copy":
-    case "test-receiver":
     case "update-image":
     case "backup-status":
     case "explain":

@@ -31,6 +31,9 @@ const Services = onDemand(async () => (await import("./screens/services.tsx")).S
 const Stack = onDemand(async () => (await import("./screens/stacks.tsx")).Stack);
 const Stacks = onDemand(async () => (await import("./screens/stacks.tsx")).Stacks);
 const Task = onDemand(async () => (await import("./screens/task.tsx")).Task);
+const Notifications = onDemand(
+  async () => (await import("./screens/notifications.tsx")).Notifications,
+);
 const Editor = onDemand(async () => (await import("./editor/editor.tsx")).Editor);
 
 export function App() {
@@ -132,6 +135,8 @@ function Screen({ section, id, tab }: Location) {
       return id ? <Config name={id} /> : <Files noun={section} />;
     case "users":
       return <Users />;
+    case "notifications":
+      return <Notifications />;
     case "audit":
       return <Audit />;
     case "backups":

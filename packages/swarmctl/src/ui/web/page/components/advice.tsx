@@ -76,7 +76,9 @@ export function Sentence({ text }: { text: string }) {
   const [word = ""] = text.split(/[ ,:]/, 1);
   const isName =
     !/^[a-z]+$/.test(word) ||
-    [mirror.services, mirror.stacks, mirror.nodes].some(({ rows }) => [...rows.values()].some(({ name }) => name === word));
+    [mirror.services, mirror.stacks, mirror.nodes].some(({ rows }) =>
+      [...rows.values()].some(({ name }) => name === word),
+    );
   return <Advice text={toSentence(text, !isName)} />;
 }
 

@@ -1,15 +1,16 @@
 // Chooses a task and opens a shell in it. Following a link never starts a shell: that takes a click.
-import { lazy, Suspense, useRef, useState } from "react";
+import { Suspense, useRef, useState } from "react";
 import type { Outcome } from "../../../../view-model/session.ts";
 import type { TaskSummary } from "../../../../view-model/summaries.ts";
 import { FailureNotice } from "../components/answer.tsx";
+import { onDemand } from "../components/error-boundary.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty, Loading, Notice } from "../components/states.tsx";
 import { useLive, useRight } from "../data/live.ts";
 import { useParameter } from "../location.ts";
 import { ContainerSelect } from "./containers.tsx";
 
-const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).Terminal }));
+const Terminal = onDemand(async () => (await import("./terminal.tsx")).Terminal);
 
 /** The other tasks have a console on their own screens. */
 const choicesMax = 100;

@@ -1,6 +1,6 @@
 // An incident is one card: the effect, the cause with the application's last log lines, and what to do.
 
-import { excerptsMax, keepCause } from "@swarmkit/spec/problems";
+import { excerptsMax, keepCause } from "@swarmkit/spec/text";
 import Anser from "anser";
 import { memo, useId, useState } from "react";
 import type { Part } from "../../../../view-model/advice/reword.ts";

@@ -18,6 +18,7 @@ import { useLive, useMirror, useRows } from "../data/live.ts";
 import { byHealth } from "../data/order.ts";
 import { formatPercent, useUsage } from "../data/usage.ts";
 import { href } from "../location.ts";
+import { NextSteps } from "../panels/next-steps.tsx";
 import { Incidents } from "../panels/problems.tsx";
 import { StackCards } from "../panels/stack-cards.tsx";
 
@@ -35,6 +36,7 @@ export function Overview() {
     <>
       <PageHead title="Overview" badge={isCalm && <Badge tone="ok" label="No problems" />} />
       <Incidents />
+      <NextSteps />
       {hasStacks && <h2 className="section-title">Stacks</h2>}
       <StackCards limit={stacksMax} />
       <LooseServices title={hasStacks ? "Services outside stacks" : "Services"} />
