@@ -55,3 +55,4 @@ export {
   withNewerImages,
 } from "./tracked.ts";
 export { findUsers, listImageUses, type StackRecords } from "./users.ts";
+export { type ImageWatch, newWatch, watchRecords } from "./watch-records.ts";

@@ -1,4 +1,5 @@
 // Decides whether a service may get its newer images without a user, and releases them.
+
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isStopped, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { withIntent } from "@swarmkit/spec/admission";
@@ -9,6 +10,7 @@ import {
   restoreRecords,
   withoutOutput,
 } from "@swarmkit/spec/backups";
+import type { ImageWatch } from "@swarmkit/spec/images";
 import {
   autoUpdatePolicy,
   checkImagesPolicy,
@@ -29,13 +31,7 @@ import { updateService } from "../control/services.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
-import {
-  changeWatch,
-  findWatch,
-  type ImageWatch,
-  listBarred,
-  remember,
-} from "../records/image-watch.ts";
+import { changeWatch, findWatch, listBarred, remember } from "../records/image-watch.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 

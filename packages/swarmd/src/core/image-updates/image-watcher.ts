@@ -3,13 +3,18 @@
 // backup requests, and services as a client would. It has no deadline while the checks are off.
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
-import { describeLostPlatform, listTrackedImages, toLimitKey } from "@swarmkit/spec/images";
+import {
+  describeLostPlatform,
+  listTrackedImages,
+  toLimitKey,
+  watchRecords,
+} from "@swarmkit/spec/images";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { ControlContext } from "../control/context.ts";
 import { isEqual } from "../lib/equal.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { shorten } from "../notify/announcer.ts";
-import { changeWatch, findWatch, limitRecords, watchRecords } from "../records/image-watch.ts";
+import { changeWatch, findWatch, limitRecords } from "../records/image-watch.ts";
 import { changedKey, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";

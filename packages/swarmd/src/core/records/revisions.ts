@@ -2,6 +2,7 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { rootAuthor } from "@swarmkit/spec/access";
 import { statusRecords } from "@swarmkit/spec/backups";
+import { watchRecords } from "@swarmkit/spec/images";
 import { claimKey, claimRecords } from "@swarmkit/spec/records";
 import {
   describeCurrent,
@@ -19,7 +20,7 @@ import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
-import { barDroppedImages, watchRecords } from "./image-watch.ts";
+import { barDroppedImages } from "./image-watch.ts";
 import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export interface Successor {
