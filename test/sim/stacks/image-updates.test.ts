@@ -5,11 +5,13 @@
 import { env } from "node:process";
 import { describe, expect, test } from "vitest";
 import type { Service } from "../../../packages/proto/gen/types.ts";
+import { watchRecords } from "../../../packages/spec/src/images/watch-records.ts";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { UserPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
-import { watchRecords } from "../../../packages/swarmd/src/core/records/image-watch.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
 import { digestOf, ImageWorld, type Observer, type Quality } from "./image-world.ts";
+import { openPage } from "./open-page.ts";
 import { callAs, type MoreApis } from "./user-calls.ts";
 
 const [from = 0, count = 0] = (env.SWARMKIT_TEST_SEEDS ?? "1+6").split("+").map(Number);
@@ -482,4 +484,50 @@ test("a deployer checks the images of its own stacks only", async () => {
     );
   await check("shop_web");
   await expect(check("shop_web", "other")).rejects.toMatchObject({ status: "PERMISSION_DENIED" });
+});
+
+async function withCard() {
+  const world = new ImageWorld();
+  world.moreHandlers = { GetGateway: () => ({}) };
+  for (const tag of ["app:1", "cache:7"]) world.push(tag);
+  const services = { cache: { image: "cache:7" }, web: { image: "app:1", ports: ["8080:80"] } };
+  const files = { "compose.yaml": JSON.stringify({ services }) };
+  await world.run({ line: "stack deploy shop", files });
+  return { world, ...openPage(world) };
+}
+
+test("a card shows newer images without asking a registry, and updates to the planned ones", async () => {
+  const { card, plan, world } = await withCard();
+  await world.run({ line: "cluster update --check-images 1h" });
+  world.push("app:1");
+  await world.pass(30_000);
+  world.isRegistryDown = true;
+  expect(await card()).toMatchObject({
+    urls: [expect.stringMatching(/^http:\/\/.*:8080$/)],
+    image: "app:1",
+    deployment: { number: 1, outcome: "deployed" },
+    outdated: ["shop_web"],
+    backups: [],
+  });
+  world.isRegistryDown = false;
+  const stale = await plan({ kind: "update-images", stack: "shop" });
+  const digest = world.push("app:1");
+  await expect(stale.apply()).rejects.toThrow("modified after the plan was made");
+  // One image that cannot be checked must not block the others.
+  world.tags.delete("cache:7");
+  await (await plan({ kind: "update-images", stack: "shop" })).apply();
+  expect(world.service("shop_web").spec.task.container?.image).toContain(digest);
+  expect((await card()).outdated).toEqual([]);
+});
+
+test("a manager without records or a gateway still gives a card", async () => {
+  const { world } = await withCard();
+  const refuse = () => {
+    throw new RpcError("UNIMPLEMENTED", "unknown method");
+  };
+  world.moreHandlers = { GetGateway: refuse, ListResources: refuse };
+  const { card, context, queries } = openPage(world);
+  expect(await card()).toMatchObject({ image: "app:1", deployment: undefined, backups: [] });
+  expect(await queries.backupStatus(context, {}, undefined)).toMatchObject({ isEnabled: false });
+  expect(await queries.backups(context, {}, undefined)).toEqual({ rows: [], notes: [] });
 });

@@ -46,6 +46,11 @@ export class OldCopyHosts extends BackupHosts {
           withEngine,
         ),
       }),
+      ListBackups: ({ service }) => ({
+        backups: this.repository.catalog.complete.filter((it) =>
+          [it.service, ""].includes(service),
+        ),
+      }),
       callEngine: async ({ nodeId, method, path, upload }) => {
         if (!this.isReachable(nodeId)) throw new RpcError("UNAVAILABLE", "the node is down");
         if (path.startsWith("/swarmd/projects/")) return { body: {} };

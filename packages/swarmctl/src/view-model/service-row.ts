@@ -7,6 +7,7 @@ import { findHealth, toCounts } from "@swarmkit/spec/problems";
 import { findHoldReason, isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { formatRelease } from "../format/images.ts";
+import { isLoopbackPort } from "../format/rows/ports.ts";
 import { toMs } from "../format/time.ts";
 import { toResources } from "./node-row.ts";
 import type { RolloutSummary, ServiceActionKind, ServiceSummary } from "./summaries.ts";
@@ -41,10 +42,10 @@ export function toServiceRow(
     image: formatRelease(spec.task.container?.image ?? ""),
     health: findHealth(service, counts, slots),
     counts,
-    ports: (endpoint?.ports ?? []).map(
-      ({ protocol, publishedPort, targetPort }) =>
-        `${publishedPort || "*"}:${targetPort}/${protocol.toLowerCase()}`,
-    ),
+    ports: (endpoint?.ports ?? []).map((port) => {
+      const address = isLoopbackPort(spec, port) ? "127.0.0.1:" : "";
+      return `${address}${port.publishedPort || "*"}:${port.targetPort}/${port.protocol.toLowerCase()}`;
+    }),
     reservations: toResources(spec.task.resources?.reservations),
     limits: sumLimits(spec.task),
     rollout: toRollout(service, slots),

@@ -28,7 +28,8 @@ export interface ActionPlan {
 }
 
 export interface LogRequest {
-  readonly kind: "service" | "task";
+  readonly kind: "service" | "task" | "stack";
+  /** For a stack, its name. */
   readonly id: string;
   /** One container of a pod. All by default. */
   readonly container?: string | undefined;

@@ -65,7 +65,7 @@ export interface ServiceSummary {
   readonly image: string;
   readonly health: Health;
   readonly counts: ServiceCounts;
-  /** Published ports, such as `8080:80/tcp`. */
+  /** Published ports, such as `8080:80/tcp` or `127.0.0.1:5432:5432/tcp`. */
   readonly ports: readonly string[];
   /** Per task. */
   readonly reservations: Resources;

@@ -19,8 +19,7 @@ import { parseNames } from "../../base/parse/text.ts";
 import { textFlag, value } from "../../cli/flags/flag-records.ts";
 import { hasStatus, isUnknownCall } from "../../client/rpc-error.ts";
 import { serviceName } from "../../format/names.ts";
-import { toPrintable } from "../../format/printable.ts";
-import { toMs } from "../../format/time.ts";
+import { formatRelative, toMs } from "../../format/time.ts";
 import { awaitRestore, awaitRestored } from "../../operations/backups/await-restores.ts";
 import { checkPredecessor, checkPredecessors } from "../../operations/backups/check-predecessor.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -33,6 +32,7 @@ import { findNode, findService } from "../../operations/find-object.ts";
 import { tellScratchPaths } from "../../operations/local-data/scratch-paths.ts";
 import { listContested } from "../../operations/local-data/volume-index.ts";
 import { confirmRisks } from "../../operations/risks.ts";
+import type { Message } from "../../view-model/steps.ts";
 
 interface Flags {
   readonly at: Since;
@@ -127,7 +127,7 @@ async function cancel(
   name: string,
   flags: FlagValues<Flags>,
 ): Promise<void> {
-  const { client, tell } = context;
+  const { client, report } = context;
   const { services } = await client.call("ListServices", {});
   const members = services.filter((it) => stackOf(it) === name);
   const isStack =
@@ -150,14 +150,15 @@ async function cancel(
   const results = await Promise.allSettled(
     targets.map(async (service) => {
       await client.call("CancelRestore", { serviceId: service.id });
-      tell(`${serviceName(service)} continues with the data that its volumes have, if any\n`);
+      const text = `${serviceName(service)} continues with the data that its volumes have, if any`;
+      report({ kind: "info", text });
       const choices = directories.flatMap(
         ({ record: { hostname, path, rivalHostnames, service: owner } }) =>
           owner === serviceName(service) && rivalHostnames?.length
             ? `${owner} uses ${path} on ${hostname}, not the files on ${rivalHostnames.join(", ")}, which may be newer; see 'swarmctl volume ls --old'`
             : [],
       );
-      for (const choice of new Set(choices)) tell(`${toPrintable(choice)}\n`);
+      reportAll(context, "info", [...new Set(choices)]);
     }),
   );
   for (const result of results) if (result.status === "rejected") throw result.reason;
@@ -168,7 +169,7 @@ async function restoreData(
   service: Service,
   flags: FlagValues<Flags>,
 ): Promise<void> {
-  const { acceptedRisks = [], client, tell } = context;
+  const { acceptedRisks = [], client, report } = context;
   const serviceId = service.id;
   const { record } = (await findRecord(client, restoreRecords, serviceName(service))) ?? {};
   const failed = findRepeated(record, flags);
@@ -204,9 +205,8 @@ async function restoreData(
     ? record.id
     : (await client.call("RestoreBackup", request)).restoreId;
   const name = copyName || serviceName(service);
-  tell(
-    `${name}: restoring backup ${backup.id} ${describeBackupTime(backup.timeMs, context.nowMs)}\n`,
-  );
+  const time = describeBackupTime(backup.timeMs, context.nowMs);
+  report({ kind: "progress", text: `${name}: restoring backup ${backup.id} ${time}` });
   await tellScratchPaths(context, [slotOfService(service, 1)]);
   if (flags.detach === true) return;
   const lastId = await repeatWithConsent(context, name, restoreId, request);
@@ -262,13 +262,13 @@ async function recreate(
         ? "the leader's release cannot recreate a removed service"
         : (error as Error).message;
       if (!isIdPrefix)
-        tellAll(context, "Note: ", [
+        reportAll(context, "note", [
           `${why}; if 'swarmctl backup ls' lists its data, create the service again, and then restore it`,
         ]);
     });
   if (plan === undefined) return false;
-  tellAll(context, "", plan.notes);
-  tellAll(context, "Warning: ", plan.warnings);
+  reportAll(context, "info", plan.notes);
+  reportAll(context, "warning", plan.warnings);
   if (plan.created.length + plan.restoring.length === 0)
     throw new CliError("failed", {
       what: "nothing was restored",
@@ -295,9 +295,9 @@ async function explainLocalTime(
   const localMs = toMs(at.timestamp);
   const utcMs = localMs + at.offsetMs;
   const format = (ms: number): string => new Date(ms).toISOString().replace(".000", "");
-  context.tell(
-    `Warning: --at has no time zone, so it is your local time, which is ${format(localMs)} in 'backup ls'; for UTC, use --at ${format(utcMs)}\n`,
-  );
+  reportAll(context, "warning", [
+    `--at has no time zone, so it is your local time, which is ${format(localMs)} in 'backup ls'; for UTC, use --at ${format(utcMs)}`,
+  ]);
   const { backups } = await context.client.call("ListBackups", {});
   const between = backups.filter(({ timeMs }) => timeMs <= localMs !== timeMs <= utcMs);
   if (between.some(({ service }) => service.startsWith(from))) await confirmRestore(context);
@@ -317,17 +317,20 @@ async function confirmRestore({ confirm }: CommandContext): Promise<void> {
 export async function reviewRestore(
   context: CommandContext,
   name: string,
-  id: string,
+  wantedId: string | undefined,
 ): Promise<BackupEntry> {
-  const { client, nowMs, tell } = context;
-  const backup = await chooseBackup(context, name, { id });
+  const { client, nowMs, report } = context;
+  const backup = await chooseBackup(context, name, wantedId === undefined ? {} : { id: wantedId });
   const { services } = await client.call("ListServices", { filters: { names: [name] } });
   // The leader may refuse to recreate a removed service.
-  if (services.length === 0) await client.call("PlanRecreation", { name, backupId: id });
+  if (services.length === 0) await client.call("PlanRecreation", { name, backupId: backup.id });
   await warnOfMismatch(context, backup);
   const newest = (await client.call("ListBackups", { service: name })).backups.at(-1);
   if (newest && newest.timeMs > backup.timeMs)
-    tell(`Warning: ${name} has a newer backup, ${describeBackupTime(newest.timeMs, nowMs)}\n`);
+    report({
+      kind: "note",
+      text: `${name} has a newer backup, from ${formatRelative(Math.min(newest.timeMs, nowMs), nowMs)}`,
+    });
   return backup;
 }
 
@@ -338,18 +341,24 @@ async function warnOfMismatch(
 ): Promise<void> {
   try {
     const plan = await context.client.call("PlanRecreation", { name, backupId, force: true });
-    tellAll(context, "Warning: ", plan.warnings);
+    reportAll(context, "warning", plan.warnings);
   } catch (error) {
     if (
       !hasStatus(error, "UNIMPLEMENTED", "NOT_FOUND", "PERMISSION_DENIED") &&
       !context.signal.aborted
     )
-      context.tell(`Warning: cannot check whether the secrets of ${name} match the backup\n`);
+      reportAll(context, "warning", [
+        `cannot check whether the secrets of ${name} match the backup`,
+      ]);
   }
 }
 
-function tellAll({ tell }: CommandContext, prefix: string, lines: readonly string[]): void {
-  for (const line of lines) tell(`${prefix}${toPrintable(line)}\n`);
+function reportAll(
+  { report }: CommandContext,
+  kind: Message["kind"],
+  lines: readonly string[],
+): void {
+  for (const text of lines) report({ kind, text });
 }
 
 function adviseOnVolumes(name: string, backup: BackupEntry, volumes: readonly string[]): string {

@@ -36,11 +36,14 @@ export const backupRun: AnyCommand = defineCommand<Flags>({
     const request = { serviceId: service?.id ?? "", force, cancel };
     const { ticket } = await client.call("RunBackup", request);
     if (cancel)
-      return context.tell("Stopping the backup; a backup command may keep running in its task\n");
+      return context.report({
+        kind: "info",
+        text: "Stopping the backup; a backup command may keep running in its task",
+      });
     if (service) await tellScratchPaths(context, [slotOfService(service, 1)]);
     if (flags.detach === true) return;
     const key = service === undefined ? swarmKey : serviceName(service);
-    context.write(`${(await awaitBackup(context, key, ticket)).backupId}\n`);
+    context.report([], { write: `${(await awaitBackup(context, key, ticket)).backupId}\n` });
     const swarm = service && (await findRecord(client, statusRecords, swarmKey));
     // A deployer cannot see the swarm's backups.
     if (swarm !== undefined) await awaitBackup(context, swarmKey, swarm.record.requested);

@@ -4,7 +4,6 @@ import { adviseRetry } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { serviceName } from "../../format/names.ts";
-import { toPrintable } from "../../format/printable.ts";
 import { awaitJob } from "../../operations/backups/await-jobs.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
@@ -24,13 +23,13 @@ export const backupVerify: AnyCommand = defineCommand<Flags>({
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
   async run(context, { names: [wanted], flags }) {
-    const { client, tell } = context;
+    const { client, report } = context;
     const service = wanted === swarmKey ? undefined : await findService(context, wanted);
     const key = service === undefined ? swarmKey : serviceName(service);
     const { cancel = false, id: backupId = "" } = flags;
     const request = { serviceId: service?.id ?? "", backupId, cancel };
     const { ticket } = await client.call("VerifyBackup", request);
-    if (cancel) return tell("Stopping the verification\n");
+    if (cancel) return report({ kind: "info", text: "Stopping the verification" });
     if (flags.detach === true) return;
     const result = await awaitJob(context, "the verification", async () => {
       const { record = newVerification } =
@@ -43,8 +42,8 @@ export const backupVerify: AnyCommand = defineCommand<Flags>({
     const remedy = `the live data is unchanged; ${adviseRetry(why, "run the command again")}`;
     if (why !== "")
       throw new CliError("failed", { what: `cannot verify the backup of ${key}`, why, remedy });
-    tell(`Verified backup ${result.requestedId} of ${key}\n`);
-    if (result.requestWarning !== "") tell(`Warning: ${toPrintable(result.requestWarning)}\n`);
-    context.write(`${result.requestedId}\n`);
+    report({ kind: "info", text: `Verified backup ${result.requestedId} of ${key}` });
+    if (result.requestWarning !== "") report({ kind: "warning", text: result.requestWarning });
+    report([], { write: `${result.requestedId}\n` });
   },
 });

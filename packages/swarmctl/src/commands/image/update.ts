@@ -13,9 +13,17 @@ import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-f
 import { formatPinnedImage, shortenDigest } from "../../format/images.ts";
 import { nameSome, serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagValues,
+} from "../../operations/command/define-command.ts";
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
-import { type CheckedService, checkImages } from "../../operations/images/check-images.ts";
+import {
+  type CheckedService,
+  checkImages,
+  type Selection,
+} from "../../operations/images/check-images.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
 import { sortByDependencies } from "../../stack/plan/service-order.ts";
@@ -50,32 +58,12 @@ export const imageUpdate: AnyCommand = defineCommand<Flags>({
         "name services, or use --stack or --all",
       );
     const isDry = isDryRun(flags);
-    const checked = await checkImages(context, { names, stack: flags.stack }, true);
-    const failed = checked.filter((it) => tellUnchecked(context, it, isNamed));
-    const outdated = inDeploymentOrder(checked)
-      .filter(({ images }) => images.some(({ state }) => state === "outdated"))
-      .filter((it) => isNamed || isRoutine(context, it));
+    const { failed, outdated } = await findUpdates(context, { names, stack: flags.stack });
     if (outdated.length + failed.length === 0 && flags.quiet !== true)
-      context.tell("There is nothing to update\n");
-    for (const one of outdated) tellRisks(context, one);
+      context.report({ kind: "info", text: "There is nothing to update" });
     if (!isDry && flags.yes !== true) await confirmData(context, outdated);
-    if (isDry && outdated.length > 0)
-      await showTaskPlan(
-        context,
-        flags,
-        outdated.map((it) => toUpdate(it.service, toChange(it)(it.service.spec))),
-      );
-    for (const one of isDry ? [] : outdated) {
-      const { images, service } = one;
-      for (const { image, latest, state } of flags.quiet === true ? [] : images) {
-        const line = `${service.spec.annotations.name}: ${formatPinnedImage(image)} -> ${shortenDigest(latest)}`;
-        if (state === "outdated") context.tell(`${toPrintable(line)}\n`);
-      }
-      const response = await changeService(context, service, toChange(one));
-      context.write(`${service.id}\n`);
-      await recordMessage(context, flags, service, response.service);
-      await waitAsFlagged(context, flags, response);
-    }
+    if (isDry && outdated.length > 0) await showTaskPlan(context, flags, toUpdates(outdated));
+    if (!isDry) await updateImages(context, flags, outdated);
     if (failed.length === 0) return;
     throw new CliError("failed", {
       what: `cannot update ${nameSome(failed.map(({ service }) => service.spec.annotations.name))}`,
@@ -84,6 +72,43 @@ export const imageUpdate: AnyCommand = defineCommand<Flags>({
     });
   },
 });
+
+/** Reports what cannot be checked and what an update risks, and changes nothing. */
+export async function findUpdates(
+  context: CommandContext,
+  selection: Selection,
+): Promise<Record<"failed" | "outdated", readonly CheckedService[]>> {
+  const isNamed = selection.names.length > 0;
+  const checked = await checkImages(context, selection, true);
+  const failed = checked.filter((it) => tellUnchecked(context, it, isNamed));
+  const outdated = inDeploymentOrder(checked)
+    .filter(({ images }) => images.some(({ state }) => state === "outdated"))
+    .filter((it) => isNamed || isRoutine(context, it));
+  for (const one of outdated) tellRisks(context, one);
+  return { failed, outdated };
+}
+
+export function toUpdates(outdated: readonly CheckedService[]): ReturnType<typeof toUpdate>[] {
+  return outdated.map((it) => toUpdate(it.service, toChange(it)(it.service.spec)));
+}
+
+export async function updateImages(
+  context: CommandContext,
+  flags: FlagValues<Flags>,
+  outdated: readonly CheckedService[],
+): Promise<void> {
+  for (const one of outdated) {
+    const { images, service } = one;
+    for (const { image, latest, state } of flags.quiet === true ? [] : images) {
+      const text = `${serviceName(service)}: ${formatPinnedImage(image)} -> ${shortenDigest(latest)}`;
+      if (state === "outdated") context.report({ kind: "progress", text });
+    }
+    const response = await changeService(context, service, toChange(one));
+    context.report([], { write: `${service.id}\n` });
+    await recordMessage(context, flags, service, response.service);
+    await waitAsFlagged(context, flags, response);
+  }
+}
 
 /** Includes the services that are up to date, because a chain of dependencies can lead through them. */
 function inDeploymentOrder(checked: readonly CheckedService[]): readonly CheckedService[] {
@@ -99,7 +124,7 @@ function inDeploymentOrder(checked: readonly CheckedService[]): readonly Checked
 function tellRisks(context: CommandContext, { images, service }: CheckedService): void {
   const name = serviceName(service);
   const warn = (text: string): void =>
-    context.tell(`Warning: ${toPrintable(`${name}: ${text}`)}\n`);
+    context.report({ kind: "warning", text: `${name}: ${text}` });
   for (const { reason, state } of images) if (state === "outdated" && reason !== "") warn(reason);
   const paths = listDataPaths(service.spec);
   if (paths.length === 0) return;
@@ -142,9 +167,10 @@ function tellUnchecked(
   const hasNoTag = isNamed && !images.some(({ latest }) => latest !== "");
   const unchecked = images.filter(({ state }) => state === "unknown" || hasNoTag);
   for (const { image, reason } of unchecked)
-    context.tell(
-      `Warning: ${toPrintable(`${service.spec.annotations.name}: ${formatPinnedImage(image)}: ${reason}`)}\n`,
-    );
+    context.report({
+      kind: "warning",
+      text: `${serviceName(service)}: ${formatPinnedImage(image)}: ${reason}`,
+    });
   return unchecked.length > 0;
 }
 
@@ -153,8 +179,7 @@ function isRoutine(context: CommandContext, { service }: CheckedService): boolea
   const { spec } = service;
   if (!isJob(spec) && !isUpdateHeld(service)) return true;
   const why = isJob(spec) ? "the job would run again" : "another update of it is held";
-  context.tell(
-    `Note: skipping ${toPrintable(spec.annotations.name)}, because ${why}; name it to update it\n`,
-  );
+  const text = `skipping ${spec.annotations.name}, because ${why}`;
+  context.report({ kind: "note", text, remedy: "name it to update it" });
   return false;
 }

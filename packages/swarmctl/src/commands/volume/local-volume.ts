@@ -118,7 +118,7 @@ function cannotChoose(kind: "failed" | "not-found", volume: string, why: string)
 
 /** Tells the user if a service's current data is in the same volume on another node. */
 export async function noteOtherCopy(
-  { client, tell }: CommandContext,
+  { client, report }: CommandContext,
   volume: string,
   node: Node,
 ): Promise<void> {
@@ -132,11 +132,10 @@ export async function noteOtherCopy(
   if (isHere || meant.length + slots.length === 0) return;
   const owner = meant[0]?.record.writer || slots[0]?.[0] || `volume ${volume}`;
   const isDiverged = meant.flatMap(withRivals).some((current) => isOnNode(current, node.id));
-  tell(
-    isDiverged
-      ? `Note: volume ${volume} has diverged, and ${nodeName(node)} has only one of its versions\n`
-      : `Note: the current data of ${owner} is not on ${nodeName(node)}\n`,
-  );
+  const text = isDiverged
+    ? `volume ${volume} has diverged, and ${nodeName(node)} has only one of its versions`
+    : `the current data of ${owner} is not on ${nodeName(node)}`;
+  report({ kind: "note", text });
 }
 
 interface VolumeCall {

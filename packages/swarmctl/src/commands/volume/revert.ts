@@ -23,9 +23,10 @@ import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
+import { isSetAside } from "../../operations/local-data/old-copies.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 import { withConsent } from "../../operations/risks.ts";
-import { findCompanions, isSetAside } from "./companions.ts";
+import { findCompanions } from "./companions.ts";
 import { nodeFlag } from "./local-volume.ts";
 
 interface Flags {
@@ -54,26 +55,45 @@ export const volumeRevert: AnyCommand = defineCommand<Flags>({
     const all = names.join(", ");
     if (flags.to !== undefined && names.length > 1)
       throw usageError(`cannot put ${all} back`, "--to takes one old copy", "name only one");
-    const nodeId = flags.node === undefined ? undefined : (await findNode(context, flags.node)).id;
-    const plan = async (name: string): Promise<Revert> =>
-      await toRevert(context, await findOldCopy(context, name, nodeId), flags.to);
-    const reverts =
-      (await findUnfinished(context, names, nodeId, flags.to)) ??
-      (await Promise.all([...new Set(names)].map(plan)));
+    const reverts = await findReverts(context, names, flags.node, flags.to);
     await warnOfCompanions(context, reverts);
-    const request = reverts.length === 1 ? { ...reverts[0] } : { several: reverts };
-    const { restoreId, service } = await context.client
-      .call("RevertCopy", withConsent(request, context.acceptedRisks))
-      .catch((error: unknown) => {
-        if (!isUnknownCall(error)) throw error;
-        throw cannotRevert(all, "the leader's release cannot do that", "upgrade the managers");
-      });
-    for (const { name, target } of reverts)
-      context.tell(`${service}: replacing ${target} with the old copy ${name}\n`);
-    await awaitRestored({ ...context, write: context.tell }, new Map([[service, restoreId]]), []);
-    for (const { target } of reverts) context.write(`${target}\n`);
+    await putBack(context, reverts);
   },
 });
+
+/** Changes nothing. */
+export async function findReverts(
+  context: CommandContext,
+  names: readonly string[],
+  node: string | undefined,
+  to?: string,
+): Promise<readonly Revert[]> {
+  const nodeId = node === undefined ? undefined : (await findNode(context, node)).id;
+  const plan = async (name: string): Promise<Revert> =>
+    await toRevert(context, await findOldCopy(context, name, nodeId), to);
+  return (
+    (await findUnfinished(context, names, nodeId, to)) ??
+    (await Promise.all([...new Set(names)].map(plan)))
+  );
+}
+
+export async function putBack(context: CommandContext, reverts: readonly Revert[]): Promise<void> {
+  const request = reverts.length === 1 ? { ...reverts[0] } : { several: reverts };
+  const { restoreId, service } = await context.client
+    .call("RevertCopy", withConsent(request, context.acceptedRisks))
+    .catch((error: unknown) => {
+      if (!isUnknownCall(error)) throw error;
+      const all = reverts.map(({ name }) => name).join(", ");
+      throw cannotRevert(all, "the leader's release cannot do that", "upgrade the managers");
+    });
+  for (const { name, target } of reverts)
+    context.report({
+      kind: "progress",
+      text: `${service}: replacing ${target} with the old copy ${name}`,
+    });
+  await awaitRestored(context, new Map([[service, restoreId]]), [], "tell");
+  for (const { target } of reverts) context.report([], { write: `${target}\n` });
+}
 
 async function warnOfCompanions(
   context: CommandContext,
@@ -86,9 +106,11 @@ async function warnOfCompanions(
   const node = isSetAside(first) ? [] : ["--node", first.hostname];
   const command = formatShellLine(["swarmctl", "volume", "revert", ...names, ...node]);
   const others = nameSome(companions.map(({ name }) => name));
-  context.tell(
-    `Warning: the same operation has also left ${others}, so the service's data may now be from different times; to put all of it back, run '${command}'\n`,
-  );
+  context.report({
+    kind: "warning",
+    text: `the same operation has also left ${others}, so the service's data may now be from different times`,
+    remedy: `to put all of it back, run '${command}'`,
+  });
 }
 
 /** A revert that has begun may have changed what the old copies are, and a repeated command must still continue it. */
@@ -129,7 +151,7 @@ async function findOldCopy(
   throw cannotRevert(name, `${hosts} each have an old copy of that name`, "choose one with --node");
 }
 
-async function toRevert(
+export async function toRevert(
   context: CommandContext,
   copy: DisplacedCopy,
   to: string | undefined,

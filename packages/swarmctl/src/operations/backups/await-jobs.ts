@@ -16,7 +16,6 @@ import {
 import { adviseRetry } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { checkActivities } from "../../format/backup-tables.ts";
-import { toPrintable } from "../../format/printable.ts";
 import { formatTransfer } from "../../format/progress.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../command/context.ts";
@@ -51,8 +50,9 @@ export async function awaitBackup(
     );
     throw new CliError("failed", { what: `cannot back up ${name}`, why: status.error, remedy });
   }
-  context.tell(`Saved ${name} as backup ${status.backupId} (${formatBytes(status.bytes)})\n`);
-  if (status.warning !== "") context.tell(`Warning: ${toPrintable(status.warning)}\n`);
+  const text = `Saved ${name} as backup ${status.backupId} (${formatBytes(status.bytes)})`;
+  context.report({ kind: "info", text });
+  if (status.warning !== "") context.report({ kind: "warning", text: status.warning });
   return status;
 }
 
@@ -74,9 +74,11 @@ export async function awaitBackupOfRestored(context: CommandContext, key: string
     return isDue ? { lines: [describeBackup(key, record)] } : { result: record };
   });
   if (isOutdated)
-    context.tell(
-      `Warning: the restored data has no backup yet, so a recovery would undo the restore; run 'swarmctl backup run ${key}'\n`,
-    );
+    context.report({
+      kind: "warning",
+      text: "the restored data has no backup yet, so a recovery would undo the restore",
+      remedy: `run 'swarmctl backup run ${key}'`,
+    });
 }
 
 export async function readBackupStatus(

@@ -20,6 +20,7 @@ import { skipFailure } from "../../client/rpc-error.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { newestFirst } from "../../format/time.ts";
+import type { Step } from "../../view-model/steps.ts";
 import type { CommandContext } from "../command/context.ts";
 import { findService } from "../find-object.ts";
 import { showLastLines } from "../last-log-lines.ts";
@@ -37,12 +38,13 @@ export async function awaitRestored(
   context: CommandContext,
   restores: ReadonlyMap<string, string>,
   otherIds: readonly string[],
+  stream: "tell" | "write" = "write",
 ): Promise<void> {
   const ids = new Set(otherIds);
   const errors: CliError[] = [];
   for (const [name, id] of restores) {
     const restore = await awaitRestore(context, name, id);
-    context.tell(formatNotes(name, restore.notes));
+    context.report(toNoteSteps(restore.notes), { tell: formatNotes(name, restore.notes) });
     if (restore.phase === "done") warnOfKeptData(context, name, restore);
     else
       errors.push(
@@ -60,7 +62,15 @@ export async function awaitRestored(
     ...restores.keys(),
     ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
   ]))
-    context.write(`${name}\n`);
+    context.report([], stream === "write" ? { write: `${name}\n` } : { tell: `${name}\n` });
+}
+
+/** The leader's notes include the command that undoes the restore, for which a user interface has a button. */
+function toNoteSteps(notes: string): readonly Step[] {
+  return notes
+    .split("\n")
+    .filter((line) => line !== "" && !/^to put [^;]*'swarmctl volume revert [^']+'$/.test(line))
+    .map((text) => ({ kind: "info", text }));
 }
 
 /** A restore does not change the service, whose version therefore does not tell its earlier tasks from the new ones. */
@@ -83,9 +93,10 @@ function warnOfKeptData(
   for (const it of listPossiblyKept(kept, steps).filter(
     ({ hostname, keptAs }) => hostname && keptAs,
   ))
-    context.tell(
-      `Warning: ${name}: the leader has changed, so the previous data of ${it.name} is in volume ${it.keptAs} on ${it.hostname} instead, if that has files\n`,
-    );
+    context.report({
+      kind: "warning",
+      text: `${name}: the leader has changed, so the previous data of ${it.name} is in volume ${it.keptAs} on ${it.hostname} instead, if that has files`,
+    });
 }
 
 export function awaitRestore(

@@ -35,6 +35,9 @@ export interface BackupStatuses {
   readonly statuses: readonly ListedStatus[];
   /** Undefined if backups are not enabled. */
   readonly location: string | undefined;
+  readonly isDamaged: boolean;
+  /** The services whose latest backup lacks data that the user has not excluded. */
+  readonly partialNames: readonly string[];
   /** Returns what the table does not show, one line each. */
   loadNotes(): Promise<readonly string[]>;
 }
@@ -97,7 +100,14 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
       ...(check ? describeCheck(check, nowMs) : []),
     ];
   };
-  return { statuses: objects, location: repository?.record.location, loadNotes };
+  const partialNames = statuses.flatMap(({ key, record }) => (record.omissions ? key : []));
+  return {
+    statuses: objects,
+    location: repository?.record.location,
+    isDamaged: !!check?.damage,
+    partialNames,
+    loadNotes,
+  };
 }
 
 /** The leader keeps planning backups, but none will run. */
@@ -107,7 +117,7 @@ function toDisabled(status: ListedStatus): ListedStatus {
 }
 
 /** A path in a temporary directory is data only if it is the project's own, or has a role. */
-function listDataMounts(state: SwarmState, service: Service): readonly Mount[] {
+export function listDataMounts(state: SwarmState, service: Service): readonly Mount[] {
   return listWritableMounts(service.spec).filter(
     (mount) =>
       roleOf(service.spec, mount) !== undefined ||

@@ -34,9 +34,10 @@ export async function loadLocalVolumes(
     .filter(({ record }) => record.presence !== "reserved" && record.presence !== "chosen")
     .map(({ record }) => `${record.name} (${record.successor || record.hostname})`);
   if (unlisted.length > 0)
-    context.tell(
-      `Note: these volumes have current data that is not listed: ${nameSome(unlisted)}\n`,
-    );
+    context.report({
+      kind: "note",
+      text: `these volumes have current data that is not listed: ${nameSome(unlisted)}`,
+    });
   return all;
 }
 

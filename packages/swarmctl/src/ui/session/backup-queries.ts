@@ -1,20 +1,22 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
+import { ignoring } from "../../client/rpc-error.ts";
 import { toListedBackup } from "../../format/backup-tables.ts";
 import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { QueryResult } from "../../view-model/queries.ts";
 
 export async function listBackups({ client }: CommandContext): Promise<QueryResult<"backups">> {
-  if ((await findRecord(client, repositoryRecords, currentKey)) === undefined)
-    return { rows: [], notes: ["backups are disabled: run 'swarmctl backup enable LOCATION'"] };
+  const repository = await findRecord(client, repositoryRecords, currentKey).catch(
+    ignoring("UNIMPLEMENTED"),
+  );
+  if (repository === undefined) return { rows: [], notes: [] };
   const { backups } = await client.call("ListBackups", {});
   const rows = backups.map((backup) => ({
     id: backup.id,
     name: backup.service,
     createdAt: backup.timeMs,
     method: backup.method,
-    files: [...new Set(backup.files.map(({ path }) => path))],
     bytes: backup.bytes,
     marks: toListedBackup(backup).notes,
   }));
@@ -24,7 +26,9 @@ export async function listBackups({ client }: CommandContext): Promise<QueryResu
 export async function listBackupStatuses(
   context: CommandContext,
 ): Promise<QueryResult<"backupStatus">> {
-  const { loadNotes, statuses } = await loadBackupStatuses(context);
+  const loaded = await loadBackupStatuses(context).catch(ignoring("UNIMPLEMENTED"));
+  if (loaded === undefined) return { rows: [], details: [], isEnabled: false };
+  const { isDamaged, loadNotes, location, partialNames, statuses } = loaded;
   const details = await loadNotes();
   const rows = statuses.map((status) => {
     const { backupId, bytes, messages, name, savedAt, schedule, state, verifiedAt } = status;
@@ -42,8 +46,9 @@ export async function listBackupStatuses(
       bytes,
       savedAt: Date.parse(savedAt) || 0,
       verifiedAt: Date.parse(verifiedAt) || 0,
+      isPartial: partialNames.includes(name),
       notes: [...notes],
     };
   });
-  return { rows, details };
+  return { rows, details, isDamaged, isEnabled: location !== undefined };
 }

@@ -1,10 +1,10 @@
 // Lists what the stacks consist of.
 
 import { listRecords } from "@swarmkit/proto/records";
-import type { Config, Network, Secret } from "@swarmkit/proto/types";
+import type { Config, Network, Secret, Service } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { listCopies } from "@swarmkit/spec/data-model";
-import { routeKey } from "@swarmkit/spec/gateway";
+import { gatewayPortsOf, routeKey } from "@swarmkit/spec/gateway";
 import { describeProblems } from "@swarmkit/spec/problems";
 import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -33,11 +33,17 @@ import type {
   VolumeSummary,
 } from "../../view-model/areas/inventory.ts";
 import type { QueryResult } from "../../view-model/queries.ts";
+import { isAdmin } from "../../view-model/rights.ts";
 import { listBackupStatuses, listBackups } from "./backup-queries.ts";
+import { listData } from "./data-queries.ts";
 import { explainMissing, type Handlers } from "./handlers.ts";
 import { withNotes } from "./scope.ts";
+import { describeStacks } from "./stack-queries.ts";
 
 export const inventoryHandlers: Handlers<keyof InventoryQueries> = {
+  stacks: (context, { names }) => describeStacks(context, names),
+  data: (context, { serviceIds }, user) => listData(context, serviceIds, isAdmin({ user })),
+
   async history(context, { serviceId }) {
     const history = await loadServiceHistory(context.client, await findService(context, serviceId));
     const rows = history.map((revision, index) => {
@@ -129,6 +135,7 @@ async function listRoutes(
   isDeployer: boolean,
 ): Promise<QueryResult<"routes">> {
   const gateway = await client.call("GetGateway", {}).catch(explainMissing("routes"));
+  const { https } = gatewayPortsOf((await findProxy(client, gateway.serviceId))?.spec.endpoint);
   const certificates = new Map(gateway.certificates.map((one) => [one.id, one]));
   const notes = [...describeProblems(gateway.certificates, nowMs)];
   const rows = gateway.routes.map((route) => {
@@ -140,6 +147,7 @@ async function listRoutes(
     return {
       id: `${serviceId}/${name}`,
       name,
+      url: `https://${route.host}${https === 443 ? "" : `:${https}`}${route.path}`,
       serviceId,
       serviceName,
       port,
@@ -151,8 +159,18 @@ async function listRoutes(
   });
   return {
     rows,
+    isEnabled: gateway.serviceId !== "",
     notes: [...(await explainUnserved(client, gateway.serviceId, isDeployer)), ...notes],
   };
+}
+
+/** A deployer does not see the gateway's service. */
+async function findProxy(
+  client: CommandContext["client"],
+  id: string,
+): Promise<Service | undefined> {
+  if (id === "") return undefined;
+  return (await client.call("ListServices", { filters: { idPrefixes: [id] } })).services[0];
 }
 
 async function explainUnserved(

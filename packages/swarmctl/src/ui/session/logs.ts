@@ -1,5 +1,6 @@
 import type { LogMessage, Timestamp } from "@swarmkit/proto/types";
 import { containerOfLine, withContainer } from "@swarmkit/spec/pods";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import { interrupted } from "../../client/call-errors.ts";
 import { serviceName } from "../../format/names.ts";
 import { shownIdCharacters } from "../../format/table.ts";
@@ -8,6 +9,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { findService } from "../../operations/find-object.ts";
 import { followLogs } from "../../operations/follow-logs.ts";
 import { searchLogs } from "../../operations/search-logs.ts";
+import { ofStack } from "../../stack/present.ts";
 import type {
   LogLine,
   LogListener,
@@ -29,14 +31,12 @@ export function streamLogs(
   { container, id, kind, tail }: LogRequest,
   listener: LogListener,
 ): () => void {
-  const selector = {
-    serviceIds: kind === "service" ? [id] : [],
-    taskIds: kind === "task" ? [id] : [],
-    nodeIds: [],
-  };
   // The protocol encodes the last n lines as -1-n.
   const options = { streams: [], follow: true, tail: -1 - tail };
   return start(parent, `${kind} logs`, listener.onEnd, async (context) => {
+    const serviceIds =
+      kind === "stack" ? await listMembers(context, id) : kind === "service" ? [id] : [];
+    const selector = { serviceIds, taskIds: kind === "task" ? [id] : [], nodeIds: [] };
     for await (const messages of followLogs(context, { selector, options })) {
       if (context.signal.aborted) break;
       const shown = messages.filter((line) => !container || containerOfLine(line) === container);
@@ -57,7 +57,9 @@ export function streamSearch(
     const selector =
       kind === "task"
         ? { taskIds: [id] }
-        : { serviceIds: [id], serviceNames: [serviceName(await findService(context, id))] };
+        : kind === "stack"
+          ? { stacks: [id] }
+          : { serviceIds: [id], serviceNames: [serviceName(await findService(context, id))] };
     const results = searchLogs(context, {
       ...selector,
       text,
@@ -80,6 +82,15 @@ export function streamSearch(
     }
     return { gaps: [...gaps] };
   });
+}
+
+/** Includes the runs of the stack's cron jobs and hooks. */
+async function listMembers({ client }: CommandContext, stack: string): Promise<readonly string[]> {
+  const { services } = await client.call("ListServices", {});
+  const ids = new Set(ofStack(services, stack).map(({ id }) => id));
+  return services
+    .filter(({ id, spec }) => ids.has(id) || ids.has(ownerIdOf(spec) ?? ""))
+    .map(({ id }) => id);
 }
 
 function toTimestamp(ms: number | undefined, nanos: number): Timestamp | undefined {

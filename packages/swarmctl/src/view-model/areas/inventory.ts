@@ -1,18 +1,76 @@
 // What the stacks consist of: their revisions, jobs, routes, networks, files and data.
-import { name, objectId } from "../checks.ts";
+import { list, name, objectId, objectIds, optional, text } from "../checks.ts";
 import type { ActionTable, Listing, NoRequest, Query, QueryTable } from "../tables.ts";
 
-/** `name` is that of a service. */
+/** The cards that one query describes, each of which costs a request for the stack's history. */
+export const stackCardsMax = 24;
+
+/** `name` is that of a service, except in `revert-copy`. */
 export type DataAction =
-  | { readonly kind: "back-up"; readonly name: string }
+  | { readonly kind: "back-up" | "update-image"; readonly name: string }
+  | { readonly kind: "update-images"; readonly stack: string }
   | { readonly kind: "verify"; readonly name: string; readonly backupId: string }
-  | { readonly kind: "restore"; readonly name: string; readonly backupId: string };
+  /** Without an ID, it restores the latest backup. */
+  | { readonly kind: "restore"; readonly name: string; readonly backupId?: string }
+  /** Puts back an old copy, together with those that the same operation has left. `node` may be empty. */
+  | { readonly kind: "revert-copy"; readonly name: string; readonly node: string };
 
 export const dataActions: ActionTable<DataAction> = {
   "back-up": { label: "Back up now", right: "services", fields: { name } },
   verify: { label: "Verify", right: "services", fields: { name, backupId: objectId } },
-  restore: { label: "Restore", right: "swarm", fields: { name, backupId: objectId } },
+  restore: { label: "Restore", right: "swarm", fields: { name, backupId: optional(objectId) } },
+  "revert-copy": { label: "Put back", right: "swarm", fields: { name, node: text } },
+  "update-image": { label: "Update image", right: "services", fields: { name } },
+  "update-images": { label: "Update images", right: "services", fields: { stack: name } },
 };
+
+/** What the live rows do not say about a stack. */
+export interface StackDetails {
+  readonly name: string;
+  /** The routes, and then the published ports. An address without a scheme is not known to be a site. */
+  readonly urls: readonly string[];
+  /** The image of the service that users reach. */
+  readonly image: string;
+  readonly deployment?:
+    | Pick<RevisionSummary, "author" | "createdAt" | "number" | "outcome">
+    | undefined;
+  /** The services for which the leader's last check has found a newer image. Only administrators may read that. */
+  readonly outdated: readonly string[];
+  /** One for each service with data. */
+  readonly backups: readonly Pick<
+    BackupStatusSummary,
+    "isPartial" | "name" | "savedAt" | "state"
+  >[];
+}
+
+export interface MountSummary {
+  /** A volume's name, or a path: relative if it is the project's own, and otherwise the host's. */
+  readonly name: string;
+  /** The path in the container. */
+  readonly target: string;
+  readonly isExcluded: boolean;
+}
+
+/** The old copies that one operation has left. */
+export interface OldCopiesSummary {
+  /** The name of one of them, and its node. */
+  readonly name: string;
+  readonly nodeId: string;
+  /** As in `volume ls --old`. */
+  readonly reason: string;
+  readonly createdAt: number;
+  /** The data that they are copies of, named like mounts. */
+  readonly originals: readonly string[];
+  readonly hosts: readonly string[];
+}
+
+export interface DataSummary {
+  /** The name of the service. */
+  readonly name: string;
+  readonly mounts: readonly MountSummary[];
+  /** Newest first. */
+  readonly oldCopies: readonly OldCopiesSummary[];
+}
 
 export interface RevisionSummary {
   readonly number: number;
@@ -44,6 +102,7 @@ export interface RouteSummary {
   readonly id: string;
   /** The host and the path. */
   readonly name: string;
+  readonly url: string;
   readonly serviceId: string;
   readonly serviceName: string;
   readonly port: number;
@@ -93,7 +152,6 @@ export interface BackupSummary {
   readonly name: string;
   readonly createdAt: number;
   readonly method: string;
-  readonly files: readonly string[];
   /** 0 if it is not known. */
   readonly bytes: number;
   /** Such as `pinned` or `lost`. */
@@ -112,17 +170,22 @@ export interface BackupStatusSummary {
   readonly savedAt: number;
   readonly bytes: number;
   readonly verifiedAt: number;
+  /** Whether the latest backup lacks some of the data, although the user has not excluded it. */
+  readonly isPartial: boolean;
   /** The lines about this service alone, for a list that shows only some services. */
   readonly notes: readonly string[];
 }
 
 export interface InventoryQueries {
+  readonly stacks: Query<{ readonly names: readonly string[] }, Listing<StackDetails>>;
+  /** Has a row for each of these services that has data or old copies. */
+  readonly data: Query<{ readonly serviceIds: readonly string[] }, Listing<DataSummary>>;
   /** Newest first. */
   readonly history: Query<{ readonly serviceId: string }, Listing<RevisionSummary>>;
   /** Newest first. */
   readonly deployments: Query<{ readonly stack: string }, Listing<RevisionSummary>>;
   readonly jobs: Query<NoRequest, Listing<JobSummary>>;
-  readonly routes: Query<NoRequest, Listing<RouteSummary>>;
+  readonly routes: Query<NoRequest, Listing<RouteSummary> & { readonly isEnabled: boolean }>;
   readonly volumes: Query<NoRequest, Listing<VolumeSummary>>;
   readonly secrets: Query<NoRequest, Listing<ResourceSummary>>;
   readonly configs: Query<NoRequest, Listing<ResourceSummary>>;
@@ -132,11 +195,22 @@ export interface InventoryQueries {
   /** `details` has a line for each error or warning, and for the state of the repository. */
   readonly backupStatus: Query<
     NoRequest,
-    { readonly rows: readonly BackupStatusSummary[]; readonly details: readonly string[] }
+    {
+      readonly rows: readonly BackupStatusSummary[];
+      readonly details: readonly string[];
+      readonly isEnabled: boolean;
+      readonly isDamaged?: boolean;
+    }
   >;
 }
 
 export const inventoryQueries: QueryTable<InventoryQueries> = {
+  stacks: {
+    refreshMs: 10_000,
+    fields: { names: (value) => list(name)(value) && (value as unknown[]).length <= stackCardsMax },
+  },
+  // The nodes that have old copies list their volumes.
+  data: { refreshMs: 15_000, fields: { serviceIds: objectIds } },
   history: { refreshMs: 3000, fields: { serviceId: objectId } },
   deployments: { refreshMs: 2000, fields: { stack: name } },
   jobs: { refreshMs: 3000, fields: {} },

@@ -19,7 +19,7 @@ const tailLinesMax = 10_000;
 const terminalCellsMax = 0xffff;
 
 const container = optional(objectId);
-const logSource = { kind: matching(/^(?:service|task)$/), id: objectId, container };
+const logSource = { kind: matching(/^(?:service|task|stack)$/), id: objectId, container };
 const tail = integer(0, tailLinesMax);
 const time = optional(integer(0, Number.MAX_SAFE_INTEGER));
 const size = { columns: integer(1, terminalCellsMax), rows: integer(1, terminalCellsMax) };

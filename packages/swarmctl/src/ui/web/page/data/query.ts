@@ -1,4 +1,4 @@
-import { useEffect, useState, useSyncExternalStore } from "react";
+import { useEffect, useRef, useState, useSyncExternalStore } from "react";
 import {
   type QueryName,
   type QueryRequest,
@@ -14,27 +14,50 @@ export interface Answer<Value> {
   readonly failure?: Failure;
 }
 
+/** Groups the changes of a version, so that a burst of them repeats a query only once. */
+const versionDelayMs = 500;
+
 function subscribeToVisibility(listener: () => void): () => void {
   document.addEventListener("visibilitychange", listener);
   return () => document.removeEventListener("visibilitychange", listener);
 }
 
-/** Repeats a query while the tab is visible and connected. Without a request, it asks nothing. */
+/**
+ * Repeats a query while the tab is visible and connected. Without a request, it asks nothing.
+ * A change of `version` repeats it early, and the last answer stays until the next one arrives.
+ */
 export function useQuery<Name extends QueryName>(
   name: Name,
   request: QueryRequest<Name> | undefined,
   delayMs: number = queryTable[name].refreshMs,
+  version = "",
 ): Answer<QueryResult<Name>> {
   const { session } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
   const isVisible = useSyncExternalStore(subscribeToVisibility, () => !document.hidden);
   const json = request && JSON.stringify(request);
   const [answer, setAnswer] = useState<Answer<QueryResult<Name>> & { readonly json?: string }>({});
+  const hurry = useRef<() => void>(undefined);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each version asks again.
+  useEffect(() => hurry.current?.(), [version]);
   useEffect(() => {
     if (json === undefined || !isLive || !isVisible) return;
     let isCanceled = false;
     let timer: number | undefined;
+    let isOutdated = false;
+    const schedule = (ms: number): void => {
+      clearTimeout(timer);
+      timer = window.setTimeout(() => void ask(), isOutdated ? versionDelayMs : ms);
+    };
+    hurry.current = () => {
+      if (isOutdated) return;
+      isOutdated = true;
+      // Without a timer, a request is in flight, and its answer schedules the next one.
+      if (timer !== undefined) schedule(delayMs);
+    };
     const ask = async (): Promise<void> => {
+      timer = undefined;
+      isOutdated = false;
       const outcome = await session.query(name, JSON.parse(json));
       if (isCanceled) return;
       setAnswer((last) =>
@@ -42,14 +65,12 @@ export function useQuery<Name extends QueryName>(
           ? { json, value: outcome.value }
           : { json, value: last.json === json ? last.value : undefined, failure: outcome.failure },
       );
-      timer = window.setTimeout(
-        () => void ask(),
-        outcome.ok ? delayMs : Math.min(delayMs, queryTable.usage.refreshMs),
-      );
+      schedule(outcome.ok ? delayMs : Math.min(delayMs, queryTable.usage.refreshMs));
     };
     void ask();
     return () => {
       isCanceled = true;
+      hurry.current = undefined;
       clearTimeout(timer);
     };
   }, [session, name, json, delayMs, isLive, isVisible]);

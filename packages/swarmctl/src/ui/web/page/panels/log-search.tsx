@@ -1,5 +1,5 @@
 // Searches all retained logs. The link holds the search, which runs only when it is submitted, because nodes read their disks for it.
-import { useEffect, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import { toPrintable } from "../../../../format/printable.ts";
 import { logLinesMax } from "../../../../view-model/log-limits.ts";
 import type { Outcome, SearchReport, SearchRequest } from "../../../../view-model/session.ts";
@@ -16,7 +16,10 @@ import { Lines } from "./log-lines.tsx";
 
 const textCharactersMax = 256;
 
-export function LogSearch(source: Pick<SearchRequest, "kind" | "id" | "container">) {
+export function LogSearch({
+  select,
+  ...source
+}: Pick<SearchRequest, "kind" | "id" | "container"> & { select: ReactNode }) {
   const current = useLocation();
   const { query } = current;
   const [attempt, setAttempt] = useState(0);
@@ -26,6 +29,7 @@ export function LogSearch(source: Pick<SearchRequest, "kind" | "id" | "container
   };
   const tools = (
     <>
+      {select}
       <LogContainerSelect id={source.id} />
       <button
         type="button"

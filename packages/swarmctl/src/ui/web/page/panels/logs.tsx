@@ -1,15 +1,16 @@
-import { memo, useEffect, useMemo, useState } from "react";
+import { memo, type ReactNode, useEffect, useMemo, useState } from "react";
 import { stripColors } from "../../../../format/printable.ts";
 import { chooseTail, logLinesMax } from "../../../../view-model/log-limits.ts";
 import type { LogRequest, Outcome } from "../../../../view-model/session.ts";
+import type { ServiceSummary } from "../../../../view-model/summaries.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { Card, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { plural } from "../components/text.tsx";
-import { useLive, useMirror } from "../data/live.ts";
+import { useLive, useMirror, useRows } from "../data/live.ts";
 import { LogBuffer, type NumberedLine } from "../data/log-buffer.ts";
 import { filterRows } from "../data/order.ts";
-import { useLocation, useParameter } from "../location.ts";
+import { setParameters, useLocation, useParameter } from "../location.ts";
 import { LogContainerSelect } from "./containers.tsx";
 import { Lines } from "./log-lines.tsx";
 import { LogSearch } from "./log-search.tsx";
@@ -18,21 +19,43 @@ type LogSource = Omit<LogRequest, "tail">;
 
 export const Logs = memo(function Logs({ kind, id }: LogSource) {
   const { query } = useLocation();
-  const runId = useMirror((mirror) => mirror.resolveRun(id));
+  const members = useRows("services").filter(({ stack }) => kind === "stack" && stack === id);
+  const chosen = members.find(({ name }) => name === query.get("service"));
+  const source = chosen ? ({ kind: "service", id: chosen.id } as const) : { kind, id };
+  const runId = useMirror((mirror) => mirror.resolveRun(source.id));
   const container = query.get("container") || undefined;
-  return query.has("range") ? (
-    <LogSearch kind={kind} id={id} container={container} />
-  ) : (
-    <LiveLog key={`${runId} ${container}`} kind={kind} id={runId} container={container} />
+  const select = kind === "stack" && <ServiceSelect services={members} />;
+  if (query.has("range")) return <LogSearch {...source} container={container} select={select} />;
+  // A stream follows the services that exist when it opens.
+  const followed = source.kind === "stack" ? members.map((it) => it.id).join() : runId;
+  return (
+    <LiveLog {...source} id={runId} container={container} followed={followed} select={select} />
   );
 });
 
-function LiveLog(source: LogSource) {
+function ServiceSelect({ services }: { services: readonly ServiceSummary[] }) {
+  const current = useLocation();
+  return (
+    <select
+      className="field"
+      aria-label="Service"
+      value={current.query.get("service") ?? ""}
+      onChange={({ target }) => setParameters(current, { service: target.value, container: "" })}
+    >
+      <option value="">All services</option>
+      {services.map(({ name, ownerId }) => ownerId === "" && <option key={name}>{name}</option>)}
+    </select>
+  );
+}
+
+function LiveLog({ select, ...source }: LogSource & { followed: string; select: ReactNode }) {
   const [, setRange] = useParameter("range");
   const { lines, end, reconnect } = useLog(source);
   const [filter, setFilter] = useParameter("q");
   // A paused view keeps its own lines, so that they do not move while the buffer drops old ones.
   const [paused, setPaused] = useState<readonly NumberedLine[]>();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the paused lines belong to one source.
+  useEffect(() => setPaused(undefined), [source.id, source.container]);
   const all = paused ?? lines;
   const shown = useMemo(
     () => filterRows(all, filter, ({ task, text }) => `${task} ${stripColors(text)}`),
@@ -41,6 +64,7 @@ function LiveLog(source: LogSource) {
   const terms = useMemo(() => filter.split(/\s+/), [filter]);
   const tools = (
     <>
+      {select}
       <LogContainerSelect id={source.id} />
       <Search label="Filter lines" value={filter} onChange={setFilter} />
       <button
@@ -90,7 +114,7 @@ function LiveLog(source: LogSource) {
   );
 }
 
-function useLog({ kind, id, container }: LogSource) {
+function useLog({ kind, id, container, followed }: LogSource & { followed: string }) {
   const { session, mirror } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
   const [lines, setLines] = useState<readonly NumberedLine[]>([]);
@@ -100,8 +124,9 @@ function useLog({ kind, id, container }: LogSource) {
   useEffect(() => {
     if (!isLive) return;
     setEnd(undefined);
+    setLines([]);
     const buffer = new LogBuffer();
-    const tail = chooseTail(mirror, id);
+    const tail = chooseTail(mirror, ...followed.split(","));
     let frame = 0;
     const stop = session.followLogs(
       { kind, id, container, tail },
@@ -118,6 +143,6 @@ function useLog({ kind, id, container }: LogSource) {
       cancelAnimationFrame(frame);
       stop();
     };
-  }, [session, mirror, kind, id, container, isLive, attempt]);
+  }, [session, mirror, kind, id, container, followed, isLive, attempt]);
   return { lines, end, reconnect: () => setAttempt(attempt + 1) };
 }

@@ -1,10 +1,11 @@
 import { type ReactNode, useMemo } from "react";
 import { healthOrder, type ServiceSummary } from "../../../../view-model/summaries.ts";
 import { formatTaskCount } from "../../../../view-model/task-count.ts";
+import { ImageName } from "../components/image-name.tsx";
 import { Empty } from "../components/states.tsx";
 import { HealthBadge, TaskBar } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { NameLink, withoutDigest } from "../components/text.tsx";
+import { NameLink } from "../components/text.tsx";
 import { useMirror } from "../data/live.ts";
 import { historyDelayMs, useUsage } from "../data/usage.ts";
 import { usageColumns } from "./usage-columns.tsx";
@@ -39,17 +40,22 @@ const leading: readonly Column<ServiceSummary>[] = [
 const trailing: readonly Column<ServiceSummary>[] = [
   {
     title: "Image",
-    width: "15%",
+    width: "17%",
     from: "wide",
     sortBy: ({ image }) => image,
-    cell: ({ image }) => withoutDigest(image),
+    cell: ({ image }) => <ImageName image={image} />,
   },
-  { title: "Ports", width: "12%", from: "wide", cell: ({ ports }) => ports.join(", ") || "–" },
+  {
+    title: "Ports",
+    width: 176,
+    from: "wide",
+    cell: ({ ports }) => ports.join(", ").replaceAll("/tcp", "") || "–",
+  },
 ];
 
 const noServices = (
   <Empty icon="services" title="No services yet">
-    Deploy some with <code>swarmctl stack deploy</code> or <code>swarmctl service create</code>.
+    The services of your stacks appear here.
   </Empty>
 );
 

@@ -1,10 +1,11 @@
 import { memo, useMemo } from "react";
 import type { TaskSummary } from "../../../../view-model/summaries.ts";
+import { ImageName } from "../components/image-name.tsx";
 import { Card, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge, phaseTones } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { NameLink, Reference, Time, withoutDigest } from "../components/text.tsx";
+import { NameLink, Reference, Time } from "../components/text.tsx";
 import { useLive, useTasks } from "../data/live.ts";
 import { filterRows } from "../data/order.ts";
 import { historyDelayMs, useUsage } from "../data/usage.ts";
@@ -32,7 +33,9 @@ const trailing: readonly Column<TaskSummary>[] = [
     title: "Image",
     from: "wide",
     width: "19%",
-    cell: ({ image, isOutdated }) => `${withoutDigest(image)}${isOutdated ? " (outdated)" : ""}`,
+    cell: ({ image, isOutdated }) => (
+      <ImageName image={image} note={isOutdated ? " (outdated)" : ""} />
+    ),
   },
   {
     title: "Changed",

@@ -6,20 +6,28 @@ import { Advice } from "../components/advice.tsx";
 import { Answered } from "../components/answer.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
-import { Badge, type Tone } from "../components/status.tsx";
 import type { Column } from "../components/table.tsx";
 import { Time } from "../components/text.tsx";
+import { useRow } from "../data/live.ts";
 import { filterRows } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
-import { searchHref, useParameter } from "../location.ts";
+import { href, searchHref, useParameter } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
+import {
+  BackupBadge,
+  BackupButtons,
+  BackupFacts,
+  BackupsOff,
+  useBackups,
+} from "../panels/backup-state.tsx";
 import { ListCard } from "./listings.tsx";
 
 /** The swarm's own state is restored with `swarmctl up --restore`, and has no service's name. */
 const isService = (name: string): boolean => !name.startsWith("@");
+const describeSource = (name: string): string => (isService(name) ? name : "The swarm's state");
 
 const backupColumns: readonly Column<BackupSummary>[] = [
-  { title: "Service", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  { title: "Service", sortBy: ({ name }) => name, cell: ({ name }) => <Source name={name} /> },
   {
     title: "Saved",
     sortBy: ({ createdAt }) => createdAt,
@@ -34,7 +42,6 @@ const backupColumns: readonly Column<BackupSummary>[] = [
   },
   { title: "ID", from: "medium", cell: ({ id }) => <code>{id}</code> },
   { title: "Method", width: 110, from: "medium", cell: ({ method }) => method },
-  { title: "Files", from: "wide", cell: ({ files }) => files.join(", ") },
   { title: "Notes", from: "wide", cell: ({ marks }) => marks.join(", ") || "–" },
   {
     title: "Action",
@@ -49,7 +56,12 @@ const backupColumns: readonly Column<BackupSummary>[] = [
 export function Backups() {
   const [filter, setFilter] = useParameter("q");
   const answer = useQuery("backupStatus", {});
-  const { rows = [] } = answer.value ?? {};
+  const backups = useBackups(answer);
+  // The swarm's state is saved after each service's backup, so its rows would outnumber all others.
+  const isShown = (row: BackupSummary): boolean =>
+    filter
+      ? filterRows([row], filter, ({ id, name }) => `${name} ${id}`).length > 0
+      : isService(row.name);
   return (
     <>
       <PageHead
@@ -58,55 +70,68 @@ export function Backups() {
       >
         <Search label="Filter backups" value={filter} onChange={setFilter} />
       </PageHead>
-      <BackupStatuses
-        title="Status"
-        answer={answer}
-        names={
-          filter ? filterRows(rows, filter, ({ name }) => name).map(({ name }) => name) : undefined
-        }
-      />
-      {/* Reading the repository is slow, so it is repeated early only when there is a new backup. */}
-      {(answer.value || answer.failure) && (
-        <Repository key={rows.map(({ backupId }) => backupId).join()} filter={filter} />
+      {answer.value?.isEnabled === false && <BackupsOff />}
+      <Statuses answer={answer} filter={filter} />
+      {answer.value?.isEnabled && (
+        <ListCard
+          noun="backups"
+          title="Repository"
+          columns={backupColumns}
+          answer={backups}
+          isShown={isShown}
+        />
       )}
     </>
   );
 }
 
-function Repository({ filter }: { filter: string }) {
+/** Restoring a removed service's backup brings the service back. */
+function Source({ name }: { name: string }) {
+  const isRemoved = useRow("services", name) === undefined && isService(name);
   return (
-    <ListCard
-      noun="backups"
-      title="Repository"
-      columns={backupColumns}
-      answer={useQuery("backups", {})}
-      isShown={(row) => filterRows([row], filter, ({ id, name }) => `${name} ${id}`).length > 0}
-    />
+    <span title={name}>
+      {describeSource(name)}
+      {isRemoved && <span className="muted"> (removed)</span>}
+    </span>
   );
 }
 
-interface StatusesProps {
-  readonly title: string;
-  readonly answer: Answer<QueryResult<"backupStatus">>;
-  /** The services to show. All by default. */
-  readonly names: readonly string[] | undefined;
-}
-
-export function BackupStatuses({ title, answer, names }: StatusesProps) {
+function Statuses({
+  answer,
+  filter,
+}: {
+  answer: Answer<QueryResult<"backupStatus">>;
+  filter: string;
+}) {
   return (
-    <Card title={title}>
+    <Card
+      title="Status"
+      tools={
+        answer.value?.isEnabled && (
+          <>
+            {answer.value.isDamaged && (
+              <ActionButton action={{ kind: "repair-backups" }} isPrimary />
+            )}
+            <ActionButton action={{ kind: "check-backups" }} />
+          </>
+        )
+      }
+    >
       <Answered answer={answer}>
         {({ rows, details }) => {
-          const shown = rows.filter(({ name }) => names?.includes(name) ?? true);
-          const notes = names ? shown.flatMap((row) => row.notes) : details;
+          const shown = filterRows(rows, filter, ({ name }) => name);
+          const notes = filter ? shown.flatMap((row) => row.notes) : details;
           return (
             <>
               {shown.length === 0 && (
-                <Empty icon="backups" title="No service has data to back up" />
+                <Empty
+                  icon="backups"
+                  title={filter ? "No matching services" : "No service has data to back up"}
+                />
               )}
               <ul className="entries">
                 {shown.map((row) => (
-                  <Status key={row.id} {...row} />
+                  <Status key={row.id} row={row} isEnabled={answer.value?.isEnabled === true} />
                 ))}
               </ul>
               {notes.map((line) => (
@@ -122,52 +147,24 @@ export function BackupStatuses({ title, answer, names }: StatusesProps) {
   );
 }
 
-function Status({
-  backupId,
-  bytes,
-  name,
-  savedAt,
-  schedule,
-  state,
-  verifiedAt,
-}: BackupStatusSummary) {
+function Status({ row, isEnabled }: { row: BackupStatusSummary; isEnabled: boolean }) {
+  const { name } = row;
   return (
     <li className="actionable">
       <div>
         <div className="row">
           <h3>
-            <a href={searchHref("backups", name)}>{name}</a>
+            <a
+              href={isService(name) ? href("services", name, "data") : searchHref("backups", name)}
+            >
+              {describeSource(name)}
+            </a>
           </h3>
-          <Badge tone={toneOf(state)} label={state} />
-          {schedule && <code>{schedule}</code>}
+          <BackupBadge status={row} />
         </div>
-        <p className="muted">
-          {savedAt === 0 ? (
-            "Never saved"
-          ) : (
-            <>
-              Saved <Time at={savedAt} /> · {formatBytes(bytes)}
-            </>
-          )}
-          {" · "}
-          {verifiedAt === 0 ? (
-            "never verified"
-          ) : (
-            <>
-              verified <Time at={verifiedAt} />
-            </>
-          )}
-        </p>
+        <BackupFacts status={row} />
       </div>
-      <span className="row">
-        <ActionButton action={{ kind: "back-up", name }} of={name} />
-        {backupId && <ActionButton action={{ kind: "verify", name, backupId }} of={name} />}
-      </span>
+      <span className="row">{isEnabled && <BackupButtons status={row} />}</span>
     </li>
   );
-}
-
-function toneOf(state: string): Tone {
-  if (/failed|damaged/.test(state)) return "error";
-  return state === "ok" ? "ok" : /ing$/.test(state) ? "busy" : "warning";
 }

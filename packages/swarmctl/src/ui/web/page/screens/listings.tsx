@@ -1,4 +1,5 @@
 // The screens that show the result of one query.
+import { Fragment, type ReactNode } from "react";
 import { formatBytes } from "../../../../format/quantity.ts";
 import type {
   JobSummary,
@@ -9,6 +10,7 @@ import type {
 } from "../../../../view-model/areas/inventory.ts";
 import type { Listing } from "../../../../view-model/tables.ts";
 import { Answered } from "../components/answer.tsx";
+import { ExternalLink } from "../components/external-link.tsx";
 import type { IconName } from "../components/icon.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
@@ -55,7 +57,11 @@ const jobColumns: readonly Column<JobSummary>[] = [
 ];
 
 export const routeColumns: readonly Column<RouteSummary>[] = [
-  { title: "Route", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  {
+    title: "Route",
+    sortBy: ({ name }) => name,
+    cell: ({ name, url }) => <ExternalLink url={url}>{name}</ExternalLink>,
+  },
   {
     title: "Service",
     width: "25%",
@@ -90,7 +96,7 @@ export const routeColumns: readonly Column<RouteSummary>[] = [
   },
 ];
 
-export const volumeColumns: readonly Column<VolumeSummary>[] = [
+const volumeColumns: readonly Column<VolumeSummary>[] = [
   { title: "Volume", sortBy: ({ name }) => name, cell: ({ name }) => name },
   {
     title: "Nodes",
@@ -191,10 +197,13 @@ function Users({ ids }: { ids: readonly string[] }) {
   );
   if (ids.length === 0) return "–";
   return (
-    <span className="measure" title={names}>
-      {ids.length > 2 && <span className="muted">{ids.length} services:</span>}
-      {ids.map((id) => (
-        <Reference key={id} to="services" id={id} />
+    <span title={names}>
+      {ids.length > 2 && <span className="muted">{ids.length} services: </span>}
+      {ids.map((id, index) => (
+        <Fragment key={id}>
+          {index > 0 && ", "}
+          <Reference to="services" id={id} />
+        </Fragment>
       ))}
     </span>
   );
@@ -205,7 +214,15 @@ export function Files({ noun }: { noun: "secrets" | "configs" }) {
     <ListScreen
       noun={noun}
       subtitle={`Files that the swarm gives to tasks${noun === "secrets" ? ". Their contents are not shown." : ""}`}
-      command={`${noun.slice(0, -1)} create`}
+      source={`A stack's ${noun} come from the ${noun} section of its Compose file.`}
+      tools={
+        noun === "secrets" && (
+          <ActionButton
+            action={{ kind: "create-secret", name: "", stack: "", data: "" }}
+            isPrimary
+          />
+        )
+      }
       columns={fileColumns[noun]}
       answer={useQuery(noun, {})}
       order={byName}
@@ -218,7 +235,7 @@ export function Networks() {
     <ListScreen
       noun="networks"
       subtitle="Networks and the services on them"
-      command="network create"
+      source="Each stack gets a network when it is deployed."
       columns={networkColumns}
       answer={useQuery("networks", {})}
       order={byName}
@@ -231,7 +248,7 @@ export function Jobs() {
     <ListScreen
       noun="jobs"
       subtitle="Cron jobs and one-time jobs"
-      command="service create --cron"
+      source="A service with a schedule, or one that runs to completion, appears here."
       columns={jobColumns}
       answer={useQuery("jobs", {})}
     />
@@ -239,14 +256,19 @@ export function Jobs() {
 }
 
 export function Routes() {
+  const answer = useQuery("routes", {});
   return (
     <ListScreen
       noun="routes"
-      precondition="the gateway is enabled"
       subtitle="Host names that the gateway serves"
-      command="service create --route"
+      source="A service gets a route from a label in its Compose file."
       columns={routeColumns}
-      answer={useQuery("routes", {})}
+      tools={
+        answer.value?.isEnabled === false && (
+          <ActionButton action={{ kind: "enable-https", email: "" }} isPrimary />
+        )
+      }
+      answer={answer}
     />
   );
 }
@@ -256,7 +278,7 @@ export function Volumes() {
     <ListScreen
       noun="volumes"
       subtitle="Local and cluster volumes"
-      command="service create --mount"
+      source="A volume is created when a service first mounts it."
       columns={volumeColumns}
       answer={useQuery("volumes", {})}
     />
@@ -287,10 +309,9 @@ export function Events() {
 interface ListScreenProps<Row> {
   readonly noun: IconName;
   readonly subtitle: string;
-  /** The command that adds a row. */
-  readonly command: string;
-  /** What that command requires, such as "backups are enabled". */
-  readonly precondition?: string;
+  /** Says where rows come from, while there are none. */
+  readonly source: string;
+  readonly tools?: ReactNode;
   readonly columns: readonly Column<Row>[];
   readonly answer: Answer<Listing<Row>>;
   readonly order?: (left: Row, right: Row) => number;
@@ -299,8 +320,8 @@ interface ListScreenProps<Row> {
 function ListScreen<Row extends { readonly id: string; readonly name: string }>({
   noun,
   subtitle,
-  command,
-  precondition,
+  source,
+  tools,
   columns,
   answer,
   order,
@@ -311,13 +332,14 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
     <Empty icon="search" title={`No matching ${noun}`} />
   ) : (
     <Empty icon={noun} title={`No ${noun} yet`}>
-      {precondition ? `Once ${precondition}, add` : "Add"} one with <code>swarmctl {command}</code>.
+      {source}
     </Empty>
   );
   return (
     <>
       <PageHead title={title} subtitle={subtitle}>
         <Search label={`Filter ${noun}`} value={filter} onChange={setFilter} />
+        {tools}
       </PageHead>
       <Card>
         <Answered answer={answer}>
@@ -338,6 +360,8 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
 interface ListCardProps<Row> extends Pick<ListScreenProps<Row>, "answer" | "columns" | "noun"> {
   readonly title?: string;
   readonly isShown: (row: Row) => boolean;
+  /** Omits the card unless it has rows or a failure. */
+  readonly isOptional?: boolean;
 }
 
 /** A part of a listing, on another screen. */
@@ -347,7 +371,9 @@ export function ListCard<Row extends { readonly id: string }>({
   columns,
   answer,
   isShown,
+  isOptional,
 }: ListCardProps<Row>) {
+  if (isOptional && !answer.failure && !answer.value?.rows.some(isShown)) return null;
   return (
     <Card title={title}>
       <Answered answer={answer}>

@@ -5,6 +5,7 @@ import type {
   RolloutSummary,
   ServiceSummary,
 } from "../../../../view-model/summaries.ts";
+import { ExternalLink } from "../components/external-link.tsx";
 import { Card, Facts, PageHead, Tabs } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import {
@@ -22,6 +23,7 @@ import { useQuery } from "../data/query.ts";
 import { href, stackHref, useLocation } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
 import { Console } from "../panels/console.tsx";
+import { DataCards } from "../panels/data-cards.tsx";
 import { Logs } from "../panels/logs.tsx";
 import { Incidents } from "../panels/problems.tsx";
 import { EventList, History, Inspect } from "../panels/records.tsx";
@@ -35,6 +37,7 @@ const tabs = {
   tasks: "Tasks",
   logs: "Logs",
   console: "Console",
+  data: "Data",
   history: "History",
   events: "Events",
   inspect: "Inspect",
@@ -101,6 +104,7 @@ export function Service({ id, tab }: { id: string; tab: string }) {
       {tab === "tasks" && <TaskTable owner="service" id={runId} />}
       {tab === "logs" && <Logs kind="service" id={serviceId} />}
       {tab === "console" && <ServiceConsole serviceId={runId} />}
+      {tab === "data" && <DataCards services={[service]} />}
       {tab === "history" && <History serviceId={serviceId} />}
       {tab === "events" && (
         <Card title="Events">
@@ -130,16 +134,31 @@ function Summary({ service }: { service: ServiceSummary }) {
     .filter(({ ownerId }) => ownerId === id)
     .sort((left, right) => right.updatedAt - left.updatedAt);
   const isCron = mode === "cron";
+  const routes = useQuery("routes", {}).value?.rows.filter(({ serviceId }) => serviceId === id);
   return (
     <>
       <Incidents id={id} />
       <div className="columns">
         {!isCron && <Rollout service={service} />}
-        <Card title="Configuration">
+        <Card
+          title="Configuration"
+          tools={
+            !service.ownerId && (
+              <ActionButton action={{ kind: "update-image", name: service.name }} />
+            )
+          }
+        >
           <Facts
             facts={{
               Image: withoutDigest(image),
               Mode: capitalize(mode),
+              Routes:
+                !!routes?.length &&
+                routes.map(({ url }) => (
+                  <p key={url}>
+                    <ExternalLink url={url} />
+                  </p>
+                )),
               Ports: ports.join(", ") || "None",
               "Reserved per task": formatResources(reservations),
               "Limit per task": formatResources(limits),
@@ -158,7 +177,7 @@ function Summary({ service }: { service: ServiceSummary }) {
   );
 }
 
-function Rollout({ service: { counts, mode, rollout } }: { service: ServiceSummary }) {
+function Rollout({ service: { counts, mode, name, rollout } }: { service: ServiceSummary }) {
   const { running, desired, starting, failing, completed } = counts;
   const isJob = mode.endsWith("-job");
   return (
@@ -169,6 +188,7 @@ function Rollout({ service: { counts, mode, rollout } }: { service: ServiceSumma
           <>
             <Time at={rollout.completedAt || rollout.startedAt} />
             <Badge tone={rolloutTones[rollout.state]} label={rollout.state} />
+            {rollout.state === "paused" && <ActionButton action={{ kind: "resume", name }} />}
           </>
         )
       }

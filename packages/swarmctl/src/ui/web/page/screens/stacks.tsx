@@ -1,39 +1,70 @@
 // The list of stacks, and the screen of one stack.
+import { stackCardsMax } from "../../../../view-model/areas/inventory.ts";
 import type { ServiceSummary, StackSummary } from "../../../../view-model/summaries.ts";
-import { Answered } from "../components/answer.tsx";
+import { FailureNotice } from "../components/answer.tsx";
+import { ExternalLink } from "../components/external-link.tsx";
 import { Card, PageHead, Search, Tabs } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
-import { Badge, Bar, HealthBadge, type Tone } from "../components/status.tsx";
-import { NameLink, plural, Time } from "../components/text.tsx";
-import { useRow, useRows } from "../data/live.ts";
+import { Bar, HealthBadge } from "../components/status.tsx";
+import { NameLink, plural } from "../components/text.tsx";
+import { useRight, useRow, useRows } from "../data/live.ts";
 import { byHealth, filterRows } from "../data/order.ts";
 import { useQuery } from "../data/query.ts";
-import { href, stackHref, useParameter } from "../location.ts";
+import { VariablesCard } from "../editor/variables-card.tsx";
+import { href, setParameters, stackHref, useLocation, useParameter } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
+import { DataCards } from "../panels/data-cards.tsx";
+import { Logs } from "../panels/logs.tsx";
 import { Incidents } from "../panels/problems.tsx";
 import { StackHistory } from "../panels/records.tsx";
 import { ServiceTable } from "../panels/service-table.tsx";
-import { BackupStatuses } from "./backups.tsx";
-import { fileColumns, ListCard, routeColumns, volumeColumns } from "./listings.tsx";
+import { StackFacts, StackGrid, useStackDetails } from "../panels/stack-cards.tsx";
+import { fileColumns, ListCard, routeColumns } from "./listings.tsx";
 import { NotFound } from "./not-found.tsx";
 
-const tabs = { "": "Services", routes: "Routes", data: "Data", history: "History" };
-const outcomeTones: Readonly<Record<string, Tone>> = {
-  deployed: "ok",
-  "in progress": "busy",
-  failed: "error",
-};
+const tabs = { "": "Summary", logs: "Logs", data: "Data", history: "History", routes: "Routes" };
 
 export function Stacks() {
-  const [filter, setFilter] = useParameter("q");
+  const current = useLocation();
+  const filter = current.query.get("q") ?? "";
+  const [wanted, setPage] = useParameter("page");
   const all = useRows("stacks", byHealth);
   const stacks = filterRows(all, filter, ({ health, name }) => `${name} ${health}`);
+  const pages = Math.ceil(stacks.length / stackCardsMax);
+  const page = Math.max(1, Math.min(Math.floor(Number(wanted)) || 1, pages));
+  const turn = (label: string, to: number) => (
+    <button
+      type="button"
+      className="button"
+      disabled={to < 1 || to > pages}
+      onClick={() => setPage(String(to))}
+    >
+      {label}
+    </button>
+  );
   return (
     <>
       <PageHead title="Stacks" subtitle={plural(all.length, "stack")}>
-        <Search label="Filter stacks" value={filter} onChange={setFilter} />
-        <DeployButton stack="" />
+        <Search
+          label="Filter stacks"
+          value={filter}
+          onChange={(q) => setParameters(current, { q, page: "" })}
+        />
+        {useRight("services") && (
+          <a className="button primary" href={href("deploy")}>
+            Deploy a stack
+          </a>
+        )}
       </PageHead>
+      {pages > 1 && (
+        <nav className="row end" aria-label="Pages">
+          {turn("Previous", page - 1)}
+          <span className="muted" role="status">
+            Page {page} of {pages}
+          </span>
+          {turn("Next", page + 1)}
+        </nav>
+      )}
       {stacks.length === 0 ? (
         <Card>
           <Empty icon="stacks" title={filter ? "No matching stacks" : "No stacks yet"}>
@@ -41,41 +72,16 @@ export function Stacks() {
           </Empty>
         </Card>
       ) : (
-        <nav className="tiles" aria-label="Stacks">
-          {stacks.map((row) => (
-            <StackTile key={row.id} {...row} />
-          ))}
-        </nav>
+        <StackGrid stacks={stacks.slice((page - 1) * stackCardsMax, page * stackCardsMax)} />
       )}
     </>
-  );
-}
-
-function StackTile({ name, health, services, running, desired }: StackSummary) {
-  return (
-    <a className="card tile stack-tile" href={stackHref(name)}>
-      <span className="row">
-        <span className="name">{name}</span>
-        <HealthBadge health={health} />
-      </span>
-      <span className="muted">
-        {plural(services, "service")} · {running}/{desired} tasks
-      </span>
-    </a>
-  );
-}
-
-function DeployButton({ stack }: { stack: string }) {
-  return (
-    <ActionButton
-      action={{ kind: "deploy", stack, file: "", variables: "", message: "", prunes: false }}
-    />
   );
 }
 
 export function Stack({ id, tab }: { id: string; tab: string }) {
   const stack = useRow("stacks", decodeURIComponent(id));
   const all = useRows("services", byHealth);
+  const mayEdit = useRight("services");
   if (stack === undefined) return <NotFound kind="stack" />;
   const { name, health } = stack;
   const services = all.filter((it) => it.stack === name && it.ownerId === "");
@@ -86,21 +92,30 @@ export function Stack({ id, tab }: { id: string; tab: string }) {
         parent={<a href={href("stacks")}>Stacks</a>}
         badge={<HealthBadge health={health} />}
       >
-        <DeployButton stack={name} />
+        {mayEdit && (
+          <a className="button primary" href={`${stackHref(name)}/edit`}>
+            Edit
+          </a>
+        )}
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("stacks", id, next)} />
       {tab === "" && (
         <>
           <Incidents stack={name} />
-          <Deployment stack={name} services={services} />
+          <Release stack={stack} services={services} />
           <Card title="Services">
             <ServiceTable services={services} />
           </Card>
+          <VariablesCard stack={name} />
+          <div className="row end">
+            <ActionButton action={{ kind: "remove-stack", name }} />
+          </div>
         </>
       )}
-      {tab === "routes" && <StackRoutes services={services} />}
+      {tab === "logs" && <Logs kind="stack" id={name} />}
       {tab === "data" && <StackData stack={name} services={services} />}
       {tab === "history" && <StackHistory stack={name} />}
+      {tab === "routes" && <StackRoutes services={services} />}
     </>
   );
 }
@@ -111,41 +126,47 @@ interface Parts {
 }
 
 /** Follows the latest deployment, whichever client runs it. */
-function Deployment({ stack, services }: Parts) {
-  const answer = useQuery("deployments", { stack });
-  const [latest] = answer.value?.rows ?? [];
-  const changing = services.filter(
-    ({ health }) => health === "starting" || health === "updating" || health === "paused",
-  );
+function Release({ stack, services }: Pick<Parts, "services"> & { stack: StackSummary }) {
+  const { failure, value } = useStackDetails([stack]);
+  const [details] = value?.rows ?? [];
+  const { outdated = [] } = details ?? {};
+  const mayUpdate = useRight("services");
+  const changing = services.filter(({ health }) => health === "starting" || health === "updating");
   return (
-    <Card
-      title="Latest deployment"
-      tools={
-        latest && (
-          <>
-            <Time at={latest.createdAt} />
-            <Badge tone={outcomeTones[latest.outcome] ?? "warning"} label={latest.outcome} />
-          </>
-        )
-      }
-    >
-      <Answered answer={answer}>
-        {() => (
-          <div className="card-body stack">
-            {latest && (
-              <div>
-                <strong>Revision {latest.number}</strong>
-                {latest.author && ` by ${latest.author}`}
-                <pre className="muted">{latest.changes}</pre>
-              </div>
+    <section className="card" aria-label="Release">
+      {failure && <FailureNotice failure={failure} tone="warning" />}
+      <div className="card-body release">
+        <dl className="facts">
+          <dt>Address</dt>
+          <dd>
+            {details?.urls.length === 0 && (
+              <span className="muted">No route or published port</span>
             )}
-            {changing.map((service) => (
-              <Progress key={service.id} service={service} />
+            {details?.urls.map((url) => (
+              <p key={url}>
+                <ExternalLink url={url} />
+              </p>
             ))}
-          </div>
-        )}
-      </Answered>
-    </Card>
+          </dd>
+          {mayUpdate && (
+            <>
+              <dt>Images</dt>
+              <dd className="row">
+                {outdated.length > 0 && `Newer for ${outdated.join(", ")}`}
+                <ActionButton
+                  action={{ kind: "update-images", stack: stack.name }}
+                  label={outdated.length > 0 ? "Update images" : "Check for newer images"}
+                />
+              </dd>
+            </>
+          )}
+        </dl>
+        <StackFacts details={details} />
+        {changing.map((service) => (
+          <Progress key={service.id} service={service} />
+        ))}
+      </div>
+    </section>
   );
 }
 
@@ -179,33 +200,24 @@ function StackRoutes({ services }: Pick<Parts, "services">) {
 }
 
 function StackData({ stack, services }: Parts) {
-  const isOwn = (row: { readonly stack: string }): boolean => row.stack === stack;
   const isUsed = (row: { readonly stack: string; readonly serviceIds: readonly string[] }) =>
-    isOwn(row) || services.some(({ id }) => row.serviceIds.includes(id));
+    row.stack === stack || services.some(({ id }) => row.serviceIds.includes(id));
   return (
     <>
-      <ListCard
-        noun="volumes"
-        columns={volumeColumns}
-        answer={useQuery("volumes", {})}
-        isShown={isOwn}
-      />
-      <BackupStatuses
-        title="Backups"
-        answer={useQuery("backupStatus", {})}
-        names={services.map(({ name }) => name)}
-      />
+      <DataCards services={services} />
       <ListCard
         noun="secrets"
         columns={fileColumns.secrets}
         answer={useQuery("secrets", {})}
         isShown={isUsed}
+        isOptional
       />
       <ListCard
         noun="configs"
         columns={fileColumns.configs}
         answer={useQuery("configs", {})}
         isShown={isUsed}
+        isOptional
       />
     </>
   );

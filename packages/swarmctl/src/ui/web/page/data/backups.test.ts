@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { choosePoints, formatMoment, judgeBackup } from "./backups.ts";
+
+const noon = new Date(2027, 0, 9, 12).getTime();
+
+test("an hourly schedule does not hide yesterday's backup", () => {
+  const hourly = Array.from({ length: 200 }, (_, age) => ({ createdAt: noon - age * 3_600_000 }));
+  const days = choosePoints(hourly).map((it) => formatMoment(it.createdAt, noon).split(",")[0]);
+  expect(days).toHaveLength(5);
+  expect(days.slice(0, 3)).toEqual(["Today", "Today", "Yesterday"]);
+});
+
+test.each([
+  ["not scheduled", 0, false, "no backup"],
+  ["disabled", 0, false, "no backup"],
+  ["ok", noon, true, "partly backed up"],
+  ["overdue", noon, false, "overdue"],
+])("data that is not safe is a warning: %s", (state, savedAt, isPartial, label) => {
+  expect(judgeBackup({ state, savedAt, isPartial })).toEqual({ tone: "warning", label });
+});
