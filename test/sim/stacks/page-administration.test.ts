@@ -1,0 +1,189 @@
+// The page's actions on people and receivers, against the leader's own handlers.
+import { expect, test } from "vitest";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import { withCommands } from "../../../packages/swarmctl/src/commands/with-session.ts";
+import type { CommandContext } from "../../../packages/swarmctl/src/operations/command/context.ts";
+import { fakeClient } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { applyAction, planAction } from "../../../packages/swarmctl/src/ui/session/actions.ts";
+import { adminHandlers } from "../../../packages/swarmctl/src/ui/session/admin-queries.ts";
+import type { Action } from "../../../packages/swarmctl/src/view-model/actions.ts";
+import { newReceiver } from "../../../packages/swarmctl/src/view-model/areas/admin.ts";
+import { type Step, stepsOf } from "../../../packages/swarmctl/src/view-model/steps.ts";
+import { listResources } from "../../../packages/swarmd/src/core/control/resources.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import * as receivers from "../../../packages/swarmd/src/core/notify/receivers.ts";
+import * as removals from "../../../packages/swarmd/src/core/offboarding/offboard.ts";
+import { createLink, useLink } from "../../../packages/swarmd/src/core/users/links.ts";
+import * as users from "../../../packages/swarmd/src/core/users/users.ts";
+import { testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
+import { newKey, Swarm } from "./offboarding-swarm.ts";
+
+const origin = "https://ops.example.test";
+const rights = { role: "deployer", stacks: ["shop"], exec: true };
+const invitation = { kind: "invite", name: "Alice", ...rights, isByLink: true } as const;
+const web = { spec: { task: { container: { env: [`SWARM_WEB_ORIGIN=${origin}`] } } } };
+
+/** A page whose user has the key `by`. `more` replaces handlers. */
+function open(swarm: Swarm, more: object = {}, by?: string) {
+  const served = {
+    AddUser: users.addUser,
+    ListUsers: users.listUsers,
+    UpdateUser: users.updateUser,
+    RevokeUser: users.revokeUser,
+    WhoAmI: users.whoAmI,
+    PlanOffboarding: removals.planOffboarding,
+    OffboardUser: removals.offboardUser,
+    AddReceiver: receivers.addReceiver,
+    ListReceivers: receivers.listReceivers,
+    ListResources: listResources,
+    CreateLoginLink({ name }: { name: string }, tx: never, context: never) {
+      const link = createLink({ name, digest: "token" }, tx, context);
+      return link.ok ? succeed({ ...link.value, token: "token", webOrigin: origin }) : link;
+    },
+  };
+  const handlers = Object.entries(served).map(([name, handler]) => [
+    name,
+    (request: object) => swarm.serve(handler, request, by),
+  ]);
+  const client = fakeClient({
+    ...Object.fromEntries(handlers),
+    ListManagers: () => ({ managers: [{ usersAddress: "192.0.2.1:4243" }] }),
+    ListNodes: () => ({}),
+    ListServices: () => ({ services: [web] }),
+    GetGateway: () => ({ serviceId: "gateway" }),
+    ...more,
+  });
+  const context = withCommands({
+    client,
+    signal: new AbortController().signal,
+    now: () => testEpoch,
+    findPlace: () => ({ address: by && "192.0.2.1:4243" }),
+    contexts: {},
+    hosts: {},
+  } as unknown as CommandContext);
+  const plan = (action: Action) => planAction(context, action);
+  const run = async (action: Action) => {
+    const [planned, steps] = [await plan(action), [] as Step[]];
+    const verdict = await applyAction(context, action, planned.basis, (it) => void steps.push(it));
+    return { planned, steps, verdict };
+  };
+  return { context, plan, run };
+}
+
+function logIn(swarm: Swarm): string {
+  const keyId = newKey();
+  swarm.serve(useLink, { digest: "token", keyId });
+  return keyId;
+}
+
+const listUsers = (swarm: Swarm) => swarm.serve(users.listUsers, { name: "" }).users;
+
+test("an invitation gives a link with the chosen rights, and no other access", async () => {
+  const swarm = new Swarm();
+  const { steps, verdict } = await open(swarm).run(invitation);
+  expect(verdict.copy?.value).toMatch(/^https:\/\/ops\.example\.test\/#.*token$/);
+  expect(steps).toEqual([]);
+  expect(listUsers(swarm)).toMatchObject([{ name: "alice", keys: [] }]);
+  expect(swarm.who(logIn(swarm))).toMatchObject({ name: "alice", ...rights });
+});
+
+test.each([
+  ["the web UI is disabled", { ListServices: () => ({}) }],
+  ["no manager accepts connections from users", { ListManagers: () => ({}) }],
+])("the plan of an invitation says that %s", async (why, more) => {
+  await expect(open(new Swarm(), more).plan(invitation)).rejects.toThrow(why);
+});
+
+test("an invitation never gives out the access of an existing user", async () => {
+  const swarm = new Swarm();
+  swarm.addUser("alice");
+  await expect(open(swarm).plan(invitation)).rejects.toThrow("a user with this name exists");
+  // Someone else adds the user after the last check.
+  await expect(open(swarm, { ListUsers: () => ({}) }).run(invitation)).rejects.toThrow("exists");
+  expect(() => logIn(swarm)).toThrow("the link has been used");
+});
+
+test("an invitation that fails halfway says what exists", async () => {
+  const swarm = new Swarm();
+  const CreateLoginLink = () => {
+    throw new RpcError("INTERNAL", "the connection was cut");
+  };
+  await expect(open(swarm, { CreateLoginLink }).run(invitation)).rejects.toThrow(
+    "alice was added, but cannot log in yet",
+  );
+  await open(swarm).run({ kind: "login-link", name: "alice" });
+  expect(swarm.who(logIn(swarm))).toMatchObject({ name: "alice" });
+});
+
+test("a login from a link can invite only with a credential, and is told so in the plan", async () => {
+  const swarm = new Swarm();
+  await open(swarm).run({ ...invitation, name: "olga", role: "admin", stacks: [], exec: false });
+  const page = open(swarm, {}, logIn(swarm));
+  await expect(page.plan(invitation)).rejects.toThrow("cannot create others");
+  const { verdict } = await page.run({ ...invitation, isByLink: false });
+  expect(verdict.copy?.label).toBe("Credential");
+});
+
+test("a change of role keeps the rights that the page does not show", async () => {
+  const swarm = new Swarm();
+  swarm.addUser("ci", undefined, { ...rights, ports: ["8080"] });
+  const change = { kind: "change-role", name: "ci", ...rights, stacks: ["blog"], exec: false } as const;
+  const { planned } = await open(swarm).run(change);
+  expect(planned.command).toMatch(/--stack-add blog --stack-rm shop '?--exec=false'? ci$/);
+  expect(listUsers(swarm)[0].grant).toMatchObject({ stacks: ["blog"], exec: false, ports: ["8080"] });
+});
+
+test("a removal shows what the person has issued first, and leaves the CA and the backups alone", async () => {
+  const swarm = new Swarm();
+  const eve = swarm.addUser("eve");
+  swarm.addReceiver("team");
+  swarm.addReceiver("private", eve);
+  swarm.enableBackups("first");
+  const { context, plan, run } = open(swarm);
+  const removal = { kind: "offboard", name: "eve", keep: [] } as const;
+  const { basis } = await plan(removal);
+  swarm.addUser("spare", eve);
+  await expect(applyAction(context, removal, basis)).rejects.toThrow("nothing was changed");
+  const { planned, verdict } = await run(removal);
+  const types = stepsOf(planned.steps, "change").map(({ type }) => type);
+  expect(types.toSorted()).toEqual(["key", "receiver", "user", "user"]);
+  expect(verdict).toMatchObject({ tone: "warning", text: expect.stringContaining("unfinished") });
+  expect([listUsers(swarm), swarm.rotations]).toEqual([[], 0]);
+  const { chores } = await adminHandlers.removal(context, { name: "eve" }, undefined);
+  expect(chores[0]?.commands).toEqual(["swarmctl user offboard eve"]);
+  expect((await swarm.ctl("eve --yes")).stderr).toContain("Done: Rotate the root CA");
+});
+
+test("a receiver's URL is in no plan, result or error", async () => {
+  const swarm = new Swarm();
+  const { context, plan, run } = open(swarm);
+  const url = "https://user:hidden@hook.example.test/hidden";
+  const action = { ...newReceiver, name: "chat", url } as Action;
+  const added = await run(action);
+  const errors = await Promise.all(
+    [run(action), plan({ ...action, name: url } as Action)].map((it) => it.then(() => "", String)),
+  );
+  expect(errors).not.toContain("");
+  const listed = await adminHandlers.receivers(context, {}, undefined);
+  expect(listed.rows).toMatchObject([{ name: "chat", createdBy: "root", state: "new" }]);
+  expect(JSON.stringify([added, errors, listed])).not.toContain("hidden");
+});
+
+test("the setup tells missing, failing, done and unreadable steps apart", async () => {
+  const swarm = new Swarm();
+  const read = async (more: object) => {
+    const states = await adminHandlers.setup(open(swarm, more).context, {}, undefined);
+    return Object.values(states).map(({ state }) => state);
+  };
+  expect(await read({ GetGateway: () => ({}) })).toEqual(["missing", "missing", "missing"]);
+  swarm.addReceiver("chat");
+  const ListTasks = () => ({ tasks: [{ status: { state: "RUNNING" } }] });
+  expect(await read({ ListTasks })).toEqual(["done", "missing", "done"]);
+  const GetGateway = () => ({ serviceId: "id", certificates: [{ inUse: true, problem: "DNS" }] });
+  const ListReceivers = () => ({ receivers: [{ state: "failing" }] });
+  expect(await read({ ListTasks, GetGateway, ListReceivers, ListResources: undefined })).toEqual([
+    "failing",
+    "unknown",
+    "failing",
+  ]);
+});
