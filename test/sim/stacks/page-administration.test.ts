@@ -127,10 +127,20 @@ test("a login from a link can invite only with a credential, and is told so in t
 test("a change of role keeps the rights that the page does not show", async () => {
   const swarm = new Swarm();
   swarm.addUser("ci", undefined, { ...rights, ports: ["8080"] });
-  const change = { kind: "change-role", name: "ci", ...rights, stacks: ["blog"], exec: false } as const;
+  const change = {
+    kind: "change-role",
+    name: "ci",
+    ...rights,
+    stacks: ["blog"],
+    exec: false,
+  } as const;
   const { planned } = await open(swarm).run(change);
   expect(planned.command).toMatch(/--stack-add blog --stack-rm shop '?--exec=false'? ci$/);
-  expect(listUsers(swarm)[0].grant).toMatchObject({ stacks: ["blog"], exec: false, ports: ["8080"] });
+  expect(listUsers(swarm)[0].grant).toMatchObject({
+    stacks: ["blog"],
+    exec: false,
+    ports: ["8080"],
+  });
 });
 
 test("a removal shows what the person has issued first, and leaves the CA and the backups alone", async () => {
@@ -176,6 +186,7 @@ test("the setup tells missing, failing, done and unreadable steps apart", async 
     return Object.values(states).map(({ state }) => state);
   };
   expect(await read({ GetGateway: () => ({}) })).toEqual(["missing", "missing", "missing"]);
+  expect(await read({ ListTasks: () => ({}) })).toEqual(["failing", "missing", "missing"]);
   swarm.addReceiver("chat");
   const ListTasks = () => ({ tasks: [{ status: { state: "RUNNING" } }] });
   expect(await read({ ListTasks })).toEqual(["done", "missing", "done"]);

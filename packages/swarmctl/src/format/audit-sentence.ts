@@ -80,9 +80,14 @@ const irregularPasts: ReadonlyMap<string, string> = new Map(
   }),
 );
 
+const foldedGapMsMax = 60_000;
+
 export function toAuditSentence(entry: AuditEntry): string {
   const phrase = toPhrase(entry);
   const user = entry.user || "An unknown client";
+  // A client that has lost its key keeps polling, and none of those requests is of interest.
+  if (entry.result.endsWith("-key") && entry.request !== "Login")
+    return `${user} tried to use a key that is not valid`;
   if (entry.result.toLowerCase() !== "ok")
     return `${user} ${entry.type === "refusal" ? "was not allowed" : "failed"} to ${phrase}`;
   return `${user} ${phrase.replace(/^\w+/, toPast)}`;
@@ -107,4 +112,22 @@ function toPhrase({ kind, name, request, stack, type }: AuditEntry): string {
   return object
     ? phrase.replace("%", () => object)
     : phrase.replace(/(?: (?:for|in|of|to))? %/, "");
+}
+
+/** Merges a burst of entries that read the same. `entries` is ordered from the oldest. */
+export function foldAuditEntries(entries: readonly AuditEntry[]): readonly AuditEntry[] {
+  const toKey = ({ address, fields, keyId, result, stack }: AuditEntry): string =>
+    JSON.stringify([address, fields, keyId, result, stack]);
+  const folded: AuditEntry[] = [];
+  for (const entry of entries) {
+    const last = folded.at(-1);
+    const isRepeated =
+      last !== undefined &&
+      entry.timeMs - last.timeMs <= foldedGapMsMax &&
+      toKey(last) === toKey(entry) &&
+      toAuditSentence(last) === toAuditSentence(entry);
+    if (isRepeated) folded.splice(-1, 1, { ...entry, count: last.count + entry.count });
+    else folded.push(entry);
+  }
+  return folded;
 }

@@ -23,8 +23,10 @@ export function listChores({ advice, name, steps }: Offboarding): readonly Chore
   const rest = open.filter(({ state }) => state !== "manual");
   const finish = [
     "Finish the removal on your own computer, because the web UI can neither keep a recovery kit nor stay connected while the CA changes.",
-    ...rest.map(({ summary }) => `${summary}.`),
-  ].join(" ");
+    rest.length > 0 && `Its remaining steps: ${rest.map(({ summary }) => summary).join("; ")}.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
   return [
     ...manual.map(({ commands, detail, summary }) => ({ text: `${summary}. ${detail}`, commands })),
     ...(open.length > 0 ? [{ text: finish, commands: [formatOffboardCommand(name)] }] : []),

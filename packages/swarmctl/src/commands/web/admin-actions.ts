@@ -7,6 +7,7 @@ import { CliError, usageError } from "../../base/errors.ts";
 import { throwFault } from "../../cli/flags/grant-flags.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Change } from "../../ui/session/changes.ts";
+import { checkHttps } from "../../ui/session/setup-query.ts";
 import type { AdminAction } from "../../view-model/areas/admin.ts";
 import { chooseAcme, gatewayEnable, letsEncrypt } from "../gateway/enable.ts";
 import { notifyAdd } from "../notify/add.ts";
@@ -150,17 +151,24 @@ async function enableHttps(context: CommandContext, email: string): Promise<Chan
     },
   ]);
   const { httpPort = 80, httpsPort = 443 } = lastSettings ?? {};
+  const steps = toSteps(
+    context,
+    { command: gatewayEnable, name: "gateway enable", subject: [], flags: { email } },
+    serviceId === ""
+      ? `Runs the gateway on the nodes' ports ${httpPort} and ${httpsPort}, which must be free and reachable`
+      : "Changes the contact of the running gateway",
+  );
   return {
+    ...steps,
     title: "Enable HTTPS",
     message: "HTTPS is enabled. Give a service a route, and point its DNS name at the nodes.",
     noun: "gateway",
     resolved: `${serviceId} ${directoryUrl}`,
-    ...toSteps(
-      context,
-      { command: gatewayEnable, name: "gateway enable", subject: [], flags: { email } },
-      serviceId === ""
-        ? `Runs the gateway on the nodes' ports ${httpPort} and ${httpsPort}, which must be free and reachable`
-        : "Changes the contact of the running gateway",
-    ),
+    async apply() {
+      await steps.apply();
+      // The command also succeeds if no node can run the gateway.
+      const { detail: text, state } = await checkHttps(context);
+      if (state !== "done") context.report({ kind: "verdict", tone: "warning", text });
+    },
   };
 }

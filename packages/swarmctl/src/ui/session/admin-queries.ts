@@ -5,7 +5,7 @@ import type { AuditEntry } from "@swarmkit/proto/types";
 import { offboardingRecords } from "@swarmkit/spec/access";
 import { formatDuration } from "@swarmkit/spec/parse";
 import { formatCoverage } from "../../format/audit.ts";
-import { toAuditSentence } from "../../format/audit-sentence.ts";
+import { foldAuditEntries, toAuditSentence } from "../../format/audit-sentence.ts";
 import { toEventSentence } from "../../format/event-sentence.ts";
 import { describeIssued, listChores } from "../../format/offboarding.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
@@ -144,7 +144,7 @@ async function searchAudit(
       : "",
   ];
   return {
-    rows: entries.slice(-entriesMax).map(summarize).reverse(),
+    rows: foldAuditEntries(entries.slice(-entriesMax)).map(summarize).reverse(),
     notes: notes.filter(Boolean),
   };
 }

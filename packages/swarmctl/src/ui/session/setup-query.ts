@@ -27,12 +27,13 @@ export async function readSetup(context: CommandContext): Promise<QueryResult<"s
   return { https, backups, notifications };
 }
 
-async function checkHttps({ client }: CommandContext): Promise<SetupState> {
+export async function checkHttps({ client }: CommandContext): Promise<SetupState> {
   const { certificates, serviceId } = await client.call("GetGateway", {});
   if (serviceId === "") return missing;
   const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [serviceId] } });
   if (!tasks.some(({ status }) => status.state === "RUNNING"))
-    return tasks.some(({ status }) => status.err !== "")
+    // A global service has no task if no node qualifies.
+    return tasks.length === 0 || tasks.some(({ status }) => status.err !== "")
       ? { state: "failing", detail: "The gateway is not running on any node." }
       : { state: "unfinished", detail: "The gateway is starting." };
   const failed = certificates.filter(({ inUse, problem }) => inUse && problem !== "");

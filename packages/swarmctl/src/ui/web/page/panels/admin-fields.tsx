@@ -10,8 +10,8 @@ type Editor<Value> = { readonly value: Value; readonly set: (change: Partial<Val
 type EditorOf<Kind> = Editor<Extract<AdminAction, { readonly kind: Kind }>>;
 
 const roles = {
-  viewer: "Viewer: reads state and logs, without secrets",
-  deployer: "Deployer: deploys and operates some stacks",
+  viewer: "Viewer: reads state and logs",
+  deployer: "Deployer: operates some stacks",
   admin: "Administrator: may do everything",
 };
 const accesses = { link: "A login link for the web UI", credential: "A credential for swarmctl" };

@@ -3,7 +3,13 @@ import { lazy, Suspense, useEffect, useState } from "react";
 import { useRight } from "../data/live.ts";
 
 const dismissedKey = "swarmkit-next-steps-dismissed";
-const SetupList = lazy(async () => ({ default: (await import("./setup-list.tsx")).SetupList }));
+// A list that cannot be loaded must not replace the overview, which may show an incident.
+const SetupList = lazy(() =>
+  import("./setup-list.tsx").then(
+    (module) => ({ default: module.SetupList }),
+    () => ({ default: () => null }),
+  ),
+);
 
 export function NextSteps() {
   const mayDeploy = useRight("services");

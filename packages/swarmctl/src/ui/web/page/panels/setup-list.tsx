@@ -44,8 +44,8 @@ const topics = {
     icon: "backups",
     purpose: (
       <>
-        Enable them from your own computer, because the recovery kit must be kept outside the swarm.
-        Export your storage's credentials, and run:
+        The recovery kit must be kept outside the swarm, so run this on your own computer, with your
+        storage's credentials exported:
         <code className="excerpt">
           swarmctl backup enable s3:https://HOST/BUCKET --output recovery-kit.txt
         </code>

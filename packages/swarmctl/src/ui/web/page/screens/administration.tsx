@@ -7,6 +7,7 @@ import type {
   RemovalSummary,
 } from "../../../../view-model/areas/admin.ts";
 import { describeRole } from "../../../../view-model/rights.ts";
+import { Advice } from "../components/advice.tsx";
 import { Answered } from "../components/answer.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
@@ -167,7 +168,15 @@ function Removal({ isFinished, name, startedAt }: RemovalSummary) {
                 {chores.map(({ commands, text }) => (
                   <li key={text}>
                     {text}
-                    {commands.length > 0 && <pre className="excerpt">{commands.join("\n")}</pre>}
+                    {commands.map((command) => (
+                      <p key={command}>
+                        {command.startsWith("swarmctl ") ? (
+                          <Advice text={`'${command}'`} />
+                        ) : (
+                          <code>{command}</code>
+                        )}
+                      </p>
+                    ))}
                   </li>
                 ))}
               </ul>

@@ -51,12 +51,13 @@ function Receiver({ createdBy, error, facts, format, name, since, state }: Recei
         </p>
         <p className="muted">
           {state === "new" ? (
-            "No message has been due yet"
+            "No problem has been reported yet"
           ) : (
             <>
-              The last delivery {isFailing ? "failed" : "succeeded"}, as has every one since{" "}
-              <Time at={since} />
-              {error && `: ${error}`}
+              {isFailing
+                ? `The last delivery failed: ${error}. Failing`
+                : "The last delivery succeeded. Working"}{" "}
+              since <Time at={since} />
             </>
           )}
         </p>
