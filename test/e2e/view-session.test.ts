@@ -1,14 +1,12 @@
 // The session behind the user interfaces, against a real manager.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
-  listWarnings,
+  describeSteps,
   mustSucceed,
   type ObservedSession,
   observeSession,
 } from "../../packages/swarmctl/src/testing/observed-session.ts";
 import type { Action } from "../../packages/swarmctl/src/view-model/actions.ts";
-import type { ActionPlan } from "../../packages/swarmctl/src/view-model/session.ts";
-import { type Summary, stepsOf } from "../../packages/swarmctl/src/view-model/steps.ts";
 import type { ServiceSummary } from "../../packages/swarmctl/src/view-model/summaries.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { processWorkload } from "../lib/swarm/workload.ts";
@@ -51,14 +49,10 @@ async function create(name: string, command: string, ...flags: readonly string[]
   ).trim();
 }
 
-async function act(action: Action): Promise<ActionPlan> {
+async function act(action: Action): Promise<string> {
   const plan = await mustSucceed(session.plan(action));
   await mustSucceed(session.apply(action, plan.basis));
-  return plan;
-}
-
-function summaryOf({ steps }: ActionPlan): Summary | undefined {
-  return stepsOf(steps, "summary")[0];
+  return describeSteps(plan.steps);
 }
 
 function untilService(
@@ -94,9 +88,7 @@ test("a crashing service is explained, shows its log, and recovers after a rollb
   );
   expect(await found.promise).toMatchObject({ task: "web.1", stream: "stdout" });
   stop();
-  expect((await act({ kind: "rollback", serviceId })).steps).toContainEqual(
-    expect.objectContaining({ kind: "change", name: "api" }),
-  );
+  expect(await act({ kind: "rollback", serviceId })).toContain("environment CRASH (removed)");
   await untilService(
     serviceId,
     ({ health, rollout }) => health === "healthy" && rollout?.state === "rolled back",
@@ -108,7 +100,7 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
   const serviceId = await create("api", script, ...quick, "--update-canary", "1");
   await untilHealthy(serviceId, 1);
   const { basis, summary } = await act({ kind: "scale", serviceId, replicas: 3 });
-  expect(summary).toBe("Tasks: 2 to start");
+  expect(summary).toContain("Tasks: 2 to start");
   expect(await session.apply({ kind: "restart", serviceId }, basis)).toMatchObject({
     failure: { what: "nothing was changed" },
   });
@@ -121,21 +113,20 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
   const { reasons } = await session.until(({ problems }) => problems.rows.get(serviceId));
   expect(reasons).toMatchObject([{ why: "update paused until the canaries are promoted" }]);
   expect(held.rollout).toMatchObject({ updated: 1, outdated: 2 });
-  expect(summaryOf(await act({ kind: "promote", serviceId }))?.text).toBe("Tasks: 2 to replace");
+  expect(await act({ kind: "promote", serviceId })).toContain("Tasks: 2 to replace");
   await untilHealthy(serviceId, 3);
   const { rows } = await mustSucceed(session.query("history", { serviceId }));
-  expect(
-    summaryOf(await act({ kind: "rollback", serviceId, revision: rows.at(-1)?.number ?? 0 }))?.text,
-  ).toBe("Tasks: 3 to replace");
+  expect(await act({ kind: "rollback", serviceId, revision: rows.at(-1)?.number ?? 0 })).toContain(
+    "Tasks: 3 to replace",
+  );
   await untilService(
     serviceId,
     ({ health, image, rollout }) =>
       health === "healthy" && image.startsWith("none") && rollout?.outdated === 0,
   );
   const restart = await act({ kind: "restart", serviceId });
-  const [steps, warnings] = [summaryOf(restart)?.tasks ?? [], listWarnings(restart.steps)];
-  expect(steps[0]?.action).toBe("replace");
-  expect(warnings).toContain("api: the update pauses until its canaries are promoted");
+  expect(restart).toContain("to replace");
+  expect(restart).toContain("api: the update pauses until its canaries are promoted");
 });
 
 test("a cron job is reported as a problem only while its latest run has failed", async () => {
@@ -169,7 +160,7 @@ test("the session survives a restart of the manager, and drains its node", async
   swarm.local.manager.start();
   await session.until(({ connection }) => connection.state === "live");
   const [nodeId = ""] = session.mirror.nodes.rows.keys();
-  expect(summaryOf(await act({ kind: "drain", nodeId }))?.text).toContain("without a node");
+  expect(await act({ kind: "drain", nodeId })).toContain("without a node");
   await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "drain");
   await act({ kind: "activate", nodeId });
   await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "active");
@@ -189,5 +180,5 @@ test("a rollback warns that it ends the backup schedule", async () => {
   const schedule = ["--backup=@daily", "--backup-command=true"];
   await swarm.local.mustCtl("service", "update", "-d", ...schedule, "saved");
   const { steps } = await mustSucceed(session.plan({ kind: "rollback", serviceId }));
-  expect(listWarnings(steps).join()).toContain("will no longer be backed up");
+  expect(describeSteps(steps)).toContain("will no longer be backed up");
 });

@@ -40,6 +40,8 @@ export interface ErrorParts extends Remedy {
   readonly what: string;
   readonly why: string;
   readonly log?: LogExcerpt;
+  /** The rollback that the remedy names, although not first. */
+  readonly wayBack?: Remedy["action"];
   /** The names of the other services that the command has changed or had yet to change, by their outcome. */
   readonly otherServices?: Readonly<Record<string, readonly string[]>>;
 }

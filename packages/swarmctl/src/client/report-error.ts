@@ -29,7 +29,7 @@ export function reportError(error: unknown, options: ReportOptions): ErrorReport
   if (known.isSilent) return { text: "", exitCode };
   const background = options.isDebug ? known.background : undefined;
   if (options.isJson) {
-    const { log, ...parts } = known.parts;
+    const { log, wayBack: _, ...parts } = known.parts;
     const { action } = keepAction(parts);
     const content = { kind: known.kind, ...parts, action, exitCode, background };
     return { text: `${formatExcerpt(log)}${JSON.stringify({ error: content })}\n`, exitCode };

@@ -8,7 +8,7 @@ import type { CommandContext } from "../operations/command/context.ts";
 import { type LiveSession, openSession } from "../ui/session/live-session.ts";
 import { ViewMirror } from "../view-model/mirror.ts";
 import type { Outcome } from "../view-model/session.ts";
-import { type Step, stepsOf, toSentence } from "../view-model/steps.ts";
+import { describeChange, type Step, stepsOf, toSentence } from "../view-model/steps.ts";
 
 export interface ObservedSession extends LiveSession {
   readonly mirror: ViewMirror;
@@ -28,6 +28,7 @@ export async function observeSession(manager: ControlClient | string): Promise<O
     signal,
     now: Date.now,
     environment: {},
+    findPlace: () => ({ socketPath: "" }),
     resolvesNames: true,
     pause: (delayMs, over) =>
       setTimeout(delayMs, undefined, { signal: over }).catch(() => undefined),
@@ -65,4 +66,10 @@ export async function mustSucceed<Value>(pending: Promise<Outcome<Value>>): Prom
 
 export function listWarnings(steps: readonly Step[]): readonly string[] {
   return stepsOf(steps, "note", "warning", "risk").map(toSentence);
+}
+
+export function describeSteps(steps: readonly Step[]): string {
+  const summaries = stepsOf(steps, "summary").map(({ text }) => text);
+  const changes = stepsOf(steps, "change").map(describeChange);
+  return [...changes, ...summaries, ...listWarnings(steps)].join("\n");
 }

@@ -108,6 +108,12 @@ export function stepsOf<Kind extends Step["kind"]>(
   return steps.filter((step): step is Step & { kind: Kind } => kinds.includes(step.kind as Kind));
 }
 
+/** A step replaces the previous one that has its key. Undefined for a step that stays. */
+export function liveKeyOf(step: Step): string | undefined {
+  if (step.kind === "replicas") return step.service;
+  return step.kind === "progress" ? "" : undefined;
+}
+
 /** Returns `TEXT; REMEDY`. */
 export function toSentence({ remedy, text }: Message | RiskStep): string {
   return remedy ? `${text}; ${remedy}` : text;

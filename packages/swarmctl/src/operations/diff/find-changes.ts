@@ -7,6 +7,7 @@ import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { isPod, type ServicePart, splitService } from "@swarmkit/spec/pods";
 import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
 import { formatPinnedImage } from "../../format/images.ts";
+import { describeField, type FieldChange } from "../../view-model/steps.ts";
 import { type Comparable, toComparable } from "./comparable-spec.ts";
 
 export interface Changes {
@@ -53,36 +54,55 @@ const keys: readonly (readonly [path: string, key: string])[] = [
   ["endpoint", "ports"],
 ];
 
+interface Details {
+  readonly fields: readonly FieldChange[];
+  readonly replacesTasks: boolean;
+}
+
 export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
+  const { fields, replacesTasks } = findDetails(before, after);
+  return { fields: fields.map(describeField), replacesTasks };
+}
+
+export function listFieldChanges(before: ServiceSpec, after: ServiceSpec): readonly FieldChange[] {
+  return findDetails(before, after).fields;
+}
+
+function findDetails(before: ServiceSpec, after: ServiceSpec): Details {
   if (isStopped(before) !== isStopped(after)) {
-    const { fields, replacesTasks } = findChanges(toStarted(before), toStarted(after));
-    return { fields: [isStopped(after) ? "stops" : "starts again", ...fields], replacesTasks };
+    const { fields, replacesTasks } = findDetails(toStarted(before), toStarted(after));
+    return {
+      fields: [{ field: isStopped(after) ? "stops" : "starts again" }, ...fields],
+      replacesTasks,
+    };
   }
   const whole = findOwnChanges(before, after);
   if (whole.fields.length === 0 || !(isPod(before.task) || isPod(after.task))) return whole;
   const [old, present] = [splitService(before), splitService(after)];
   const fields = [
     ...present.flatMap((part) => describePart(part, old)),
-    ...old.filter((part) => !findSame(part, present)).map(({ role }) => `removes ${role.name}`),
+    ...old
+      .filter((part) => !findSame(part, present))
+      .map(({ role }) => ({ field: `removes ${role.name}` })),
   ];
-  return { ...whole, fields: fields.length > 0 ? fields : ["order of containers"] };
+  return { ...whole, fields: fields.length > 0 ? fields : [{ field: "order of containers" }] };
 }
 
 function findSame({ role }: ServicePart, parts: readonly ServicePart[]): ServicePart | undefined {
   return role.kind === "MAIN" ? parts[0] : parts.find((part) => part.role.name === role.name);
 }
 
-function describePart(part: ServicePart, before: readonly ServicePart[]): readonly string[] {
+function describePart(part: ServicePart, before: readonly ServicePart[]): readonly FieldChange[] {
   const { role, spec } = part;
   const old = findSame(part, before);
-  if (old === undefined) return [`adds ${role.name}`];
+  if (old === undefined) return [{ field: `adds ${role.name}` }];
   if (role.kind === "MAIN") return findOwnChanges(old.spec, spec).fields;
   const { fields } = findOwnChanges(old.spec, { ...spec, replicated: old.spec.replicated });
-  const lifecycle = isDeepStrictEqual(old.role, role) ? [] : ["lifecycle"];
-  return [...fields, ...lifecycle].map((field) => `${role.name}: ${field}`);
+  const lifecycle = isDeepStrictEqual(old.role, role) ? [] : [{ field: "lifecycle" }];
+  return [...fields, ...lifecycle].map((it) => ({ ...it, field: `${role.name}: ${it.field}` }));
 }
 
-function findOwnChanges(before: ServiceSpec, after: ServiceSpec): Changes {
+function findOwnChanges(before: ServiceSpec, after: ServiceSpec): Details {
   // The replica count of an autoscaled service is state, not configuration.
   const replicated = (autoscaleOf(after) && before.replicated) ?? after.replicated;
   const [old, present] = [toComparable(before), toComparable({ ...after, replicated })];
@@ -142,22 +162,22 @@ function describeContents(before: ServiceSpec, after: ServiceSpec): string {
   const [old = "", next = ""] = [before, after].map(({ task }) => task.container?.image);
   const [from, to] = [old, next].map((image) => image.split("@")[1]);
   if (from === to || !isSameTag(old, next)) return "";
-  return from && to ? " (same tag, different contents)" : " (same tag, contents may differ)";
+  return from && to ? "same tag, different contents" : "same tag, contents may differ";
 }
 
-function describe(key: string, before: ServiceSpec, after: ServiceSpec): string {
-  const show = (read: (spec: ServiceSpec) => string): string => {
+function describe(field: string, before: ServiceSpec, after: ServiceSpec): FieldChange {
+  const show = (read: (spec: ServiceSpec) => string): FieldChange => {
     const [old, present] = [read(before), read(after)];
-    return old === present ? key : `${key} ${old || "none"} → ${present || "none"}`;
+    return old === present ? { field } : { field, from: old || "none", to: present || "none" };
   };
-  if (key === "image") {
+  if (field === "image") {
     const remark = describeContents(before, after);
-    return show(remark || imageOf(before) === imageOf(after) ? pinnedImageOf : imageOf) + remark;
+    const read = remark || imageOf(before) === imageOf(after) ? pinnedImageOf : imageOf;
+    return { ...show(read), remark };
   }
-  if (key === "deploy.replicas") return show((spec) => String(countOf(spec)));
-  if (key !== "environment") return key;
-  const names = findVariables(before, after);
-  return names.length === 0 ? key : `${key} (${names.join(", ")})`;
+  if (field === "deploy.replicas") return show((spec) => String(countOf(spec)));
+  if (field !== "environment") return { field };
+  return { field, remark: findVariables(before, after).join(", ") };
 }
 
 function countOf({ replicated, replicatedJob }: ServiceSpec): number {

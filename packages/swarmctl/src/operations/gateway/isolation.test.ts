@@ -20,7 +20,7 @@ test.each([
   ["a disabled, isolated gateway", { lastSettings: { isolated: true } }, [user("net")], true],
 ])("the isolation of %s", async (_, choice, services, expected) => {
   const client = { call: async () => ({ services, tasks: [], nodes: [] }) };
-  const result = await applyIsolation({ client, tell: () => undefined }, spec, choice);
+  const result = await applyIsolation({ client, report: () => undefined }, spec, choice);
   expect(isIsolated(result)).toBe(expected);
 });
 

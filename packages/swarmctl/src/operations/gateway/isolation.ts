@@ -21,7 +21,7 @@ export async function applyIsolation(
   const isolates = isolate ?? kept ?? (await isNetworkUnused(context, spec));
   if (isolates) {
     const gap = describeGap((await context.client.call("ListNodes", {})).nodes);
-    if (gap !== undefined) context.tell(`Warning: isolation is ${gap}.\n`);
+    if (gap !== undefined) context.report({ kind: "warning", text: `isolation is ${gap}.` });
   }
   return withIsolation(spec, isolates);
 }
@@ -47,7 +47,7 @@ export function describeGap(nodes: readonly Node[]): string | undefined {
 }
 
 async function isNetworkUnused(
-  { client, tell }: CommandContext,
+  { client, report }: CommandContext,
   { task }: ServiceSpec,
 ): Promise<boolean> {
   const networkId = task.networks[0]?.target;
@@ -58,8 +58,9 @@ async function isNetworkUnused(
     ...tasks.flatMap(({ spec, status }) => (isTerminal(status.state) ? [] : spec.networks)),
   ];
   if (!attachments.some(({ target }) => target === networkId)) return true;
-  tell(
-    `Network ${gatewayName} is already in use, so it is not isolated. To isolate it, add --isolate.\n`,
-  );
+  report({
+    kind: "info",
+    text: `Network ${gatewayName} is already in use, so it is not isolated. To isolate it, add --isolate.`,
+  });
   return false;
 }

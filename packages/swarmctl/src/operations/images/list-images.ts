@@ -70,7 +70,10 @@ export async function noteKeptImages(
   for (const { id, name } of await listImages(context)) {
     if (!name.endsWith("<none>") || !removed.some((image) => image.id === id)) continue;
     const until = "until its last task has stopped, or that task's node is removed";
-    context.tell(`Note: image ${shortenDigest(id)} stays on the managers ${until}\n`);
+    context.report({
+      kind: "note",
+      text: `image ${shortenDigest(id)} stays on the managers ${until}`,
+    });
   }
 }
 

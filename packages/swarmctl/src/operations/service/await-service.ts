@@ -13,6 +13,8 @@ export interface Awaited {
   readonly service: Service;
   readonly isRollback?: boolean;
   readonly isScaling?: boolean;
+  /** Otherwise a service that crashes is awaited indefinitely, as with Docker. */
+  readonly endsOnCrashLoop?: boolean;
   readonly isQuiet?: boolean | undefined;
   /** Tasks that have not changed since this version are not reported. By default, it is each service's own. */
   readonly sinceIndex?: number;
@@ -27,15 +29,14 @@ export async function awaitService(context: CommandContext, awaited: Awaited): P
 export async function awaitServices(
   context: CommandContext,
   services: readonly Service[],
-  { isQuiet = false, isRollback = false, isScaling = false, sinceIndex }: Omit<Awaited, "service">,
+  options: Omit<Awaited, "service">,
 ): Promise<void> {
+  const { isQuiet = false, isRollback = false, isScaling = false, sinceIndex } = options;
   const names = services.map(({ spec }) => spec.annotations.name);
   if (names[0] === undefined) return;
   try {
-    // Other services are awaited indefinitely, as with Docker.
-    const crashLimit = services.every(({ spec }) => isGateway(spec.annotations))
-      ? "loop"
-      : undefined;
+    const areGateways = services.every(({ spec }) => isGateway(spec.annotations));
+    const crashLimit = areGateways || options.endsOnCrashLoop ? "loop" : undefined;
     const watch = await ServicesWatch.open(context, { isQuiet, crashLimit });
     for (const service of services)
       watch.add({
@@ -47,7 +48,7 @@ export async function awaitServices(
     const failure = await watch.until(new Set(names));
     if (failure === undefined) return;
     const { verdict, watched } = failure;
-    if (verdict.kind === "crash-loop" && watched.lastCrash !== undefined) {
+    if (areGateways && verdict.kind === "crash-loop" && watched.lastCrash !== undefined) {
       throw new CliError("not-converged", {
         what: "the gateway cannot start",
         why: shortenPortError(verdict.why),

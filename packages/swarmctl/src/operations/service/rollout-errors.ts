@@ -15,7 +15,7 @@ import {
 } from "@swarmkit/spec/problems";
 import { annotateRollback, findHookTask } from "@swarmkit/spec/release-history";
 import { findHookObstacle } from "@swarmkit/spec/releases";
-import type { Remedy } from "@swarmkit/spec/text";
+import { keepAction, type Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
 import { describeRpcError, RpcError, skipFailure } from "../../client/rpc-error.ts";
@@ -79,7 +79,13 @@ export async function explainEnd(
           : undefined,
     })).catch(skipFailure)) ?? {};
   const log = task && (await quoteLastLines(context, task));
-  return new CliError(error.kind, { ...error.parts, why, ...(log && { log }) });
+  const { action: wayBack } = keepAction({ remedy: error.parts.remedy, action: found?.action });
+  return new CliError(error.kind, {
+    ...error.parts,
+    why,
+    ...(wayBack && { wayBack }),
+    ...(log && { log }),
+  });
 }
 
 /** Builds the error for a failed wait. */

@@ -1,5 +1,6 @@
 // Formats a plan, with one line per change.
 import { toPrintable } from "../../format/printable.ts";
+import { toNewService, toServiceChange } from "../../operations/diff/service-change.ts";
 import type { ChangeStep, Step } from "../../view-model/steps.ts";
 import { nameOf } from "../present.ts";
 import type { DataStep } from "./data-plan.ts";
@@ -53,14 +54,27 @@ export function formatPlan(plan: StackPlan): string {
 
 const effects = { "+": "create", "~": "update", "-": "remove" } as const;
 
-export function toChangeSteps(lines: readonly Line[]): readonly ChangeStep[] {
+function toChangeSteps(lines: readonly Line[]): readonly ChangeStep[] {
   return lines.flatMap(([sign, type, name, remark]) =>
     sign === "=" ? [] : { kind: "change", effect: effects[sign], type, name, remark },
   );
 }
 
+/** The steps of `formatPlan`, with the difference for each service. */
 export function describePlan(plan: StackPlan): readonly Step[] {
-  return toChangeSteps(toLines(plan));
+  if (isUpToDate(plan)) return [{ kind: "summary", text: formatPlan(plan).trimEnd() }];
+  return [...toChangeSteps(toLines({ ...plan, services: [] })), ...plan.services.flatMap(toStep)];
+}
+
+function toStep(step: ServiceStep): readonly ChangeStep[] {
+  if (step.kind === "create") return [toNewService(step.spec)];
+  if (step.kind === "keep") return [];
+  const change = toServiceChange(step.service.spec, step.spec);
+  if (step.kind === "replace") return [{ ...change, remark: describeService(step)[3] }];
+  const { fields, replacesTasks } = step.changes;
+  // The planner knows of changes that the specs do not show, such as new registry credentials.
+  const remark = change.fields?.length ? "" : fields.join(", ");
+  return [{ ...change, remark: replacesTasks ? "replaces tasks" : remark }];
 }
 
 export function formatLines(lines: readonly Line[]): string {

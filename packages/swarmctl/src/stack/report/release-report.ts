@@ -9,7 +9,7 @@ import type { CommandContext, Judge } from "../../operations/command/context.ts"
 import type { Verdict } from "../../view-model/steps.ts";
 import { hasHeldService, isSameRelease, specsOf } from "../history/judge-revisions.ts";
 import { loadStackHistory } from "../history/stack-history.ts";
-import { loadPresent, nameOf, ofStack } from "../present.ts";
+import { loadPresent, nameOf, ofStack, type Present } from "../present.ts";
 import { listUrls } from "./list-urls.ts";
 
 const wordings = {
@@ -95,9 +95,6 @@ async function loadResult(context: CommandContext, { only, stack }: Release): Pr
   ]);
   const isMeant = (service: Service): boolean => only?.includes(nameOf(service)) ?? true;
   const services = ofStack(present.services, stack).filter(isMeant);
-  const hasRoutes = services.some(({ spec }) => routesOf(spec).length > 0);
-  const gateway = hasRoutes ? await client.call("GetGateway", {}).catch(skipFailure) : undefined;
-  const routes = gateway?.serviceId ? gateway.routes : [];
   const latest = history.at(-1);
   // The history lacks this release if it could not be updated.
   const isCurrent =
@@ -105,6 +102,33 @@ async function loadResult(context: CommandContext, { only, stack }: Release): Pr
   return {
     revision: isCurrent ? latest.number : undefined,
     isHeld: hasHeldService({ ...present, services }, stack),
-    urls: listUrls(services, { ...present, routes, place: context.findPlace() }),
+    urls: await findUrls(context, services, present),
   };
+}
+
+/** Returns nothing if the managers cannot say, because the addresses only add to a verdict. */
+export async function loadUrls(
+  context: CommandContext,
+  service: Service,
+): Promise<readonly string[]> {
+  if (routesOf(service.spec).length === 0 && !service.spec.endpoint?.ports.length) return [];
+  const loaded = await Promise.all([
+    loadPresent(context),
+    context.client.call("ListTasks", { filters: { serviceIds: [service.id] } }),
+  ]).catch(skipFailure);
+  if (loaded === undefined) return [];
+  const [present, { tasks }] = loaded;
+  const own = present.services.filter(({ id }) => id === service.id);
+  return await findUrls(context, own, { ...present, tasks });
+}
+
+async function findUrls(
+  { client, findPlace }: CommandContext,
+  services: readonly Service[],
+  present: Present,
+): Promise<readonly string[]> {
+  const hasRoutes = services.some(({ spec }) => routesOf(spec).length > 0);
+  const gateway = hasRoutes ? await client.call("GetGateway", {}).catch(skipFailure) : undefined;
+  const routes = gateway?.serviceId ? gateway.routes : [];
+  return listUrls(services, { ...present, routes, place: findPlace() });
 }

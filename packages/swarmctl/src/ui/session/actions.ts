@@ -5,12 +5,14 @@ import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
 import { toCliError } from "../../client/report-error.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
+import type { Judge } from "../../operations/command/context.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { describeTaskPlan } from "../../operations/task-plan.ts";
 import { type Action, isCommand } from "../../view-model/actions.ts";
 import type { ActionPlan, Failure } from "../../view-model/session.ts";
-import { type Step, stepsOf, type Verdict } from "../../view-model/steps.ts";
+import { liveKeyOf, type Step, stepsOf, type Verdict } from "../../view-model/steps.ts";
 import { type Change, prepareServiceChange, type SessionContext, stalePlan } from "./changes.ts";
+import { followChange } from "./follow.ts";
 import { prepareNodeChange } from "./node-changes.ts";
 import { prepareStackRollback } from "./stack-changes.ts";
 import { withSteps } from "./step-stream.ts";
@@ -47,29 +49,45 @@ export async function planAction(context: SessionContext, action: Action): Promi
   }
 }
 
+export interface Applied {
+  readonly verdict: Verdict;
+  /** Waits for the outcome, if the verdict is not final and somebody listens. */
+  readonly follow?: (() => Promise<Verdict>) | undefined;
+}
+
 export async function applyAction(
   context: SessionContext,
   action: Action,
   planned: string,
-  onStep: (step: Step) => void = () => undefined,
-): Promise<Verdict> {
+  onStep: ((step: Step) => void) | undefined,
+): Promise<Applied> {
   const [digest, ...acceptedRisks] = planned.split("\n");
   const shown = new Set<string>();
-  let isPrepared = false;
-  let verdict: Verdict | undefined;
-  const own = withSteps({ ...context, acceptedRisks, confirm: undefined }, (step) => {
-    if (!isPrepared) shown.add(JSON.stringify(step));
-    else if (step.kind === "verdict") verdict = step;
-    else if (!shown.has(JSON.stringify(step))) onStep(step);
+  const state: { isPrepared?: true; verdict?: Verdict; judge?: Judge } = {};
+  const conclude = onStep && ((judge: Judge): void => void Object.assign(state, { judge }));
+  const own = withSteps({ ...context, acceptedRisks, conclude, confirm: undefined }, (step) => {
+    // The plan has shown the steps so far, and a command repeats them.
+    if (!state.isPrepared) shown.add(JSON.stringify(step));
+    else if (step.kind === "verdict") state.verdict = step;
+    else if (liveKeyOf(step) !== undefined || !shown.has(JSON.stringify(step))) onStep?.(step);
   });
   const { basis, change, noun } = await prepare(own, action);
   if (basis !== digest) throw stalePlan(noun);
-  isPrepared = true;
-  await change.apply().catch((error: unknown) => {
-    if (verdict) onStep(verdict);
+  state.isPrepared = true;
+  // The outcome must not depend on the details of its verdict.
+  const findVerdict = async (error?: unknown): Promise<Verdict | undefined> =>
+    state.verdict ?? (await state.judge?.(error).catch(() => undefined));
+  await change.apply().catch(async (error: unknown) => {
+    const verdict = await findVerdict(error);
+    if (verdict) onStep?.(verdict);
     throw error;
   });
-  return verdict ?? { kind: "verdict", tone: "ok", text: change.message };
+  // A judge that has failed leaves it open whether the update is held.
+  const tone = state.judge ? "warning" : "ok";
+  const text = state.judge ? `${change.title}: the result could not be read` : change.message;
+  const verdict = (await findVerdict()) ?? { kind: "verdict", tone, text };
+  const { follow } = change;
+  return { verdict, follow: onStep && follow && (() => followChange(own, follow, verdict)) };
 }
 
 interface Prepared {

@@ -15,6 +15,7 @@ import { serviceName } from "../../format/names.ts";
 import { submit } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toServiceChange } from "../../operations/diff/service-change.ts";
+import { awaitRun } from "../../operations/job/await-run.ts";
 import { isPlainJob } from "../../operations/job/find-runs.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { forceUpdate, isSameSpec } from "../../operations/service/change-spec.ts";
@@ -32,6 +33,7 @@ import {
 } from "../../operations/service/scale.ts";
 import { type CheckedPlan, loadCheckedPlan, toUpdate } from "../../operations/task-plan.ts";
 import type { Action, CommandAction, Edits } from "../../view-model/actions.ts";
+import { type Follow, followService } from "./follow.ts";
 
 const canaryHold = "the update pauses until its canaries are promoted";
 
@@ -39,6 +41,8 @@ interface Steps {
   /** Returns a summary instead if the managers have no dry run for the request. */
   readonly plan: () => Promise<CheckedPlan | string>;
   readonly apply: () => Promise<unknown>;
+  /** Set if the outcome is not known when `apply` returns. */
+  readonly follow?: Follow;
 }
 
 /** The steps that are reported while a change is prepared are part of its plan. */
@@ -93,6 +97,7 @@ export async function prepareServiceChange(
         words: ["service", "update", "--force", name],
         ...(readPolicy(canaryPolicy, service.spec).amount > 0 && { hold: canaryHold }),
         ...update(context, service, forceUpdate),
+        follow: followService(service, `Restarted ${name}`),
       };
     case "image":
       return await edit(context, service, {
@@ -107,16 +112,17 @@ export async function prepareServiceChange(
     case "promote":
       return {
         title: `Promote the canaries of ${name}`,
-        message: `Promoted the canaries of ${name}`,
+        message: `Promoting the canaries of ${name}`,
         words: ["service", "promote", name],
         plan: async () => `Tasks: ${await countOutdated(context, service)} to replace`,
         apply: () =>
           submit(context, "PromoteUpdate", { serviceId: service.id }, ["partial-release"]),
+        follow: followService(service, `Promoted the canaries of ${name}`),
       };
     case "run-job":
       return {
         title: `Run ${name} now`,
-        message: `Started ${name}`,
+        message: `Running ${name}`,
         words: ["job", "run", name],
         ...runJob(context, service),
       };
@@ -196,6 +202,7 @@ async function edit(
     resolved: spec.task.container?.image ?? "",
     ...(readPolicy(canaryPolicy, spec).amount > 0 && { hold: canaryHold }),
     ...update(context, service, change),
+    follow: followService(service, `Changed the ${noun} of ${name}`),
   };
 }
 
@@ -282,6 +289,7 @@ async function scale(context: CommandContext, service: Service, replicas: number
     words: ["service", "scale", `${name}=${replicas}`],
     ...(findHoldReason(service) === "promotion" && { hold: canaryHold }),
     ...(inForce === undefined ? stepsFrom(service) : aligning),
+    follow: followService(service, `Scaled ${name} to ${target}`, { isScaling: true }),
   };
 }
 
@@ -294,6 +302,7 @@ async function rollBack(context: CommandContext, service: Service): Promise<Chan
     words: ["service", "rollback", name],
     plan: () => loadCheckedPlan(context, [{ updateService: toRollback(service) }]),
     apply: () => submit(context, "UpdateService", toRollback(service)),
+    follow: followService(service, `Rolled back ${name}`, { isRollback: true }),
   };
 }
 
@@ -312,11 +321,14 @@ async function restore(
     words: ["service", "rollback", "--to", String(revision), name],
     plan: () => loadCheckedPlan(context, [{ restoreService: request }]),
     apply: () => restoreService(context, service, target),
+    follow: followService(service, `Rolled back ${name} to revision ${revision}`),
   };
 }
 
 function runJob(context: CommandContext, job: Service): Steps {
-  if (isPlainJob(job)) return update(context, job, forceUpdate);
+  const text = `The run of ${serviceName(job)} has succeeded`;
+  if (isPlainJob(job))
+    return { ...update(context, job, forceUpdate), follow: followService(job, text) };
   if (!isCronJob(job.spec)) {
     throw usageError(
       `cannot run ${serviceName(job)}`,
@@ -324,9 +336,17 @@ function runJob(context: CommandContext, job: Service): Steps {
       "run 'swarmctl job ls' to list the jobs",
     );
   }
+  let run: Service | undefined;
   return {
     plan: async () => "One run starts now, and the schedule stays the same",
-    apply: () => context.client.call("RunJob", { serviceId: job.id }),
+    async apply() {
+      run = (await context.client.call("RunJob", { serviceId: job.id })).service;
+    },
+    async follow(own) {
+      const name = run?.spec.annotations.name ?? "";
+      await awaitRun(own, { ownerId: job.id, serviceId: run?.id ?? "", name }, false);
+      return { tone: "ok", text };
+    },
   };
 }
 

@@ -2,12 +2,14 @@
 import { CliError } from "../../base/errors.ts";
 import type { UserSummary } from "../../view-model/rights.ts";
 import type { Outcome, ViewSession } from "../../view-model/session.ts";
+import type { Verdict } from "../../view-model/steps.ts";
 import { ViewStore } from "../../view-model/store.ts";
 import type { ViewUpdate } from "../../view-model/summaries.ts";
-import { applyAction, planAction } from "./actions.ts";
+import { type Applied, applyAction, planAction } from "./actions.ts";
 import type { SessionContext } from "./changes.ts";
 import { hangUpTimeoutMs, type OpenConsole, openConsole } from "./console.ts";
 import { startFeed } from "./feed.ts";
+import { toUnfinished } from "./follow.ts";
 import { streamLogs, streamSearch } from "./logs.ts";
 import { queries } from "./queries.ts";
 import { attempt, withCancel } from "./scope.ts";
@@ -15,6 +17,8 @@ import { attempt, withCancel } from "./scope.ts";
 const flushIntervalMs = 100;
 /** Changes outlive their tab, so the limit of a socket does not bound them. */
 const actionsMax = 8;
+/** Counted apart from the actions, so that rollouts which hang never keep anyone from a rollback. */
+const followedMax = 16;
 
 export interface LiveSession extends ViewSession {
   /** Resolves when the plans and changes that are running now have ended. */
@@ -48,6 +52,7 @@ export async function openSession(
       actions.add(running);
       return await running.finally(() => actions.delete(running));
     });
+  const follow = limitFollowing();
   const publish = async (): Promise<void> => {
     while (!signal.aborted) {
       const update = store.flush(now());
@@ -66,8 +71,10 @@ export async function openSession(
     query: (name, request) =>
       attempt(`the ${name} request`, () => queries[name](current(), request, user)),
     plan: (action) => act("the plan", () => planAction(current(), action)),
-    apply: (action, basis, onStep) =>
-      act("the change", () => applyAction(current(), action, basis, onStep)),
+    async apply(action, basis, onStep) {
+      const applied = await act("the change", () => applyAction(current(), action, basis, onStep));
+      return applied.ok ? await follow(applied.value) : applied;
+    },
     followLogs: (request, listener) => streamLogs(context, store, request, listener),
     searchLogs: (request, listener) => streamSearch(context, store, request, listener),
     openConsole(request, listener) {
@@ -84,5 +91,17 @@ export async function openSession(
       void Promise.all([...consoles].map(({ done }) => done)).then(() => closed.abort());
       await pause(hangUpTimeoutMs, closed.signal);
     },
+  };
+}
+
+function limitFollowing(): (applied: Applied) => Promise<Outcome<Verdict>> {
+  let count = 0;
+  return async ({ follow, verdict }) => {
+    if (follow === undefined) return { ok: true, value: verdict };
+    if (count >= followedMax) return { ok: true, value: toUnfinished(verdict) };
+    count += 1;
+    const outcome = await attempt("the wait for the change", follow);
+    count -= 1;
+    return outcome;
   };
 }

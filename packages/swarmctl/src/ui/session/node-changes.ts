@@ -11,6 +11,7 @@ import { nodeName } from "../../format/names.ts";
 import { checkChanges, throwFirstError } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { checkNodeContainers, prepareMoves } from "../../operations/local-data/prepare-moves.ts";
+import { awaitDrain } from "../../operations/node/await-drain.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 import { loadCheckedPlan, type PlanOptions } from "../../operations/task-plan.ts";
@@ -71,6 +72,10 @@ async function drain(
     async apply() {
       if (wanted === true) await prepareMoves(context, [node]);
       await apply();
+    },
+    async follow(own) {
+      await awaitDrain(own, [node.id], false);
+      return { tone: "ok", text: `Drained ${name}` };
     },
   };
 }

@@ -18,6 +18,7 @@ export function withCancel<Context extends CommandContext>(
     signal,
     tell: () => undefined,
     report: () => undefined,
+    conclude: undefined,
     client: {
       ...client,
       watch: (request, inner = signal) => client.watch(request, inner),

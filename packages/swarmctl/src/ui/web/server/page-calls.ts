@@ -1,5 +1,6 @@
 // Runs the calls of one authenticated page against the session.
 import type { Outcome, TaskConsole, ViewSession } from "../../../view-model/session.ts";
+import { liveKeyOf, type Step } from "../../../view-model/steps.ts";
 import { type Call, callsMax, type ServerMessage, tooManyCalls } from "../protocol/messages.ts";
 import type { ParsedMessage } from "./parse-message.ts";
 
@@ -117,7 +118,7 @@ function dispatch(
     case "plan":
       return void session.plan(call.action).then(onEnd);
     case "apply":
-      return void session.apply(call.action, call.basis, onData).then(onEnd);
+      return void session.apply(call.action, call.basis, sendSteps(onData)).then(onEnd);
     case "logs":
       return { close: session.followLogs(call.request, { onData, onEnd }) };
     case "search":
@@ -147,6 +148,29 @@ function sendUpdates(session: ViewSession, send: SendData): () => void {
     isStopped = true;
     unsubscribe();
   };
+}
+
+/** An action cannot wait for its page either. While the page is behind, only the newest live steps are kept. */
+function sendSteps(send: SendData): (step: Step) => void {
+  const held = new Map<string, Step>();
+  let isBehind = false;
+  const offer = (step: Step): void => {
+    const key = liveKeyOf(step);
+    const isFinal = key === undefined || (step.kind === "replicas" && step.state !== "under-way");
+    if (key !== undefined) held.delete(key);
+    if (isBehind && !isFinal) {
+      held.set(key, step);
+      return;
+    }
+    const drained = send(step);
+    if (drained === undefined || isBehind) return;
+    isBehind = true;
+    void drained.then(() => {
+      isBehind = false;
+      for (const newest of [...held.values()]) offer(newest);
+    });
+  };
+  return offer;
 }
 
 function refusal(why: string, remedy: string): Outcome<never> {

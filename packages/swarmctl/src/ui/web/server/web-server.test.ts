@@ -8,6 +8,7 @@ import { FakeSession } from "../../../testing/fake-session.ts";
 import { runSwarmctl } from "../../../testing/run-swarmctl.ts";
 import { smallSwarm } from "../../../testing/small-swarm.ts";
 import type { ViewSession } from "../../../view-model/session.ts";
+import type { Step } from "../../../view-model/steps.ts";
 import type { ViewUpdate } from "../../../view-model/summaries.ts";
 import { connectPage } from "../protocol/client.ts";
 import { callsMax, closeCodes, messageBytesMax, tooManyCalls } from "../protocol/messages.ts";
@@ -223,6 +224,23 @@ test("a slow page applies backpressure to its log stream", async () => {
   await held;
   stop();
   await session.waitForCall("close logs");
+});
+
+test("a page that falls behind gets every warning of an action, and its newest progress", async () => {
+  const { session, openPage } = await start();
+  const [steps, caughtUp] = [[] as Step[], Promise.withResolvers<void>()];
+  session.apply = async (_action, _basis, onStep) => {
+    for (let count = 1; count <= 1000; count += 1) onStep?.({ kind: "progress", text: `${count}` });
+    onStep?.({ kind: "warning", text: "late" });
+    await caughtUp.promise;
+    return { ok: true, value: { kind: "verdict", tone: "ok", text: "Applied" } };
+  };
+  await openPage().apply(drain, "v1", (step) => {
+    steps.push(step);
+    if (step.kind === "progress" && step.text === "1000") caughtUp.resolve();
+  });
+  expect(steps).toContainEqual({ kind: "warning", text: "late" });
+  expect(steps).toHaveLength(unacknowledgedMax + 2);
 });
 
 test("a page that falls behind skips to a snapshot", async () => {

@@ -1,8 +1,8 @@
-// Applies a confirmed plan. The action continues if its dialog is closed.
+// Applies a confirmed plan, and keeps what it reports. The action continues if its dialog is closed.
 import { useState } from "react";
-import { type Action, isCommand } from "../../../../view-model/actions.ts";
-import type { ActionPlan, Failure, Outcome } from "../../../../view-model/session.ts";
-import type { Verdict } from "../../../../view-model/steps.ts";
+import type { Action } from "../../../../view-model/actions.ts";
+import type { ActionPlan, Outcome } from "../../../../view-model/session.ts";
+import { liveKeyOf, type Step, type Verdict } from "../../../../view-model/steps.ts";
 import { href, stackHref } from "../location.ts";
 import { useLive } from "./live.ts";
 
@@ -13,45 +13,39 @@ export interface StartOptions {
   readonly onEnd?: ((outcome: Outcome<Verdict>) => void) | undefined;
 }
 
-interface Options {
-  readonly action: Action | undefined;
-  readonly plan: ActionPlan | undefined;
-  readonly isOpen: () => boolean;
-  readonly onAnswer: (message: string) => void;
-  readonly onEnd: ((outcome: Outcome<Verdict>) => void) | undefined;
-  readonly onClose: () => void;
-  readonly onFailure: (failure: Failure) => void;
+export interface Run {
+  readonly title: string;
+  readonly steps: readonly Step[];
+  /** Undefined while it runs. */
+  readonly outcome?: Outcome<Verdict>;
 }
 
-export function useApply({ action, plan, isOpen, onAnswer, onClose, onEnd, onFailure }: Options) {
+interface Options extends Pick<StartOptions, "onEnd"> {
+  /** Set to show an action that has ended. */
+  readonly ended: Run | undefined;
+  readonly isOpen: () => boolean;
+  /** Receives an action that ends after its dialog was closed. */
+  readonly onUnseen: (run: Run) => void;
+}
+
+export function useApply({ ended, isOpen, onEnd, onUnseen }: Options) {
   const { session } = useLive();
-  const [isApplying, setApplying] = useState(false);
-  const [output, setOutput] = useState("");
-  /** A command's dialog stays open, because its output can have warnings and advice. */
-  const [result, setResult] = useState("");
-  const apply = async (): Promise<void> => {
-    if (action === undefined || plan === undefined || isApplying) return;
-    setApplying(true);
-    if (action.kind === "deploy") location.hash = stackHref(action.stack);
-    let printed = "";
-    const outcome = await session.apply(action, plan.basis, (step) => {
-      printed += "text" in step ? `${step.text}\n` : "";
-      setOutput(printed);
+  const [run, setRun] = useState(ended);
+  const apply = async (action: Action, { basis, title }: ActionPlan): Promise<void> => {
+    let steps: readonly Step[] = [];
+    setRun({ title, steps });
+    const outcome = await session.apply(action, basis, (step) => {
+      const key = liveKeyOf(step);
+      const index = key === undefined ? -1 : steps.findIndex((it) => liveKeyOf(it) === key);
+      steps = index === -1 ? [...steps, step] : steps.with(index, step);
+      setRun({ title, steps });
     });
-    setApplying(false);
     onEnd?.(outcome);
-    if (!isOpen())
-      return onAnswer(
-        outcome.ok ? outcome.value.text : `${outcome.failure.what}: ${outcome.failure.why}`,
-      );
-    if (!outcome.ok) {
-      setOutput("");
-      return onFailure(outcome.failure);
-    }
-    if (isCommand(action)) return setResult(outcome.value.text);
-    onAnswer(outcome.value.text);
-    if (action.kind === "remove") location.hash = href("services");
-    onClose();
+    if (!isOpen()) return onUnseen({ title, steps, outcome });
+    setRun({ title, steps, outcome });
+    // After a failure, the user needs the screen that started the action, such as the editor with its draft.
+    if (outcome.ok && action.kind === "deploy") location.hash = stackHref(action.stack);
+    if (outcome.ok && action.kind === "remove") location.hash = href("services");
   };
-  return { apply, isApplying, output, result };
+  return { apply, run, reset: () => setRun(undefined) };
 }
