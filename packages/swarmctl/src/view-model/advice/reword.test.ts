@@ -93,7 +93,7 @@ test("someone without the right is told who has it", () => {
   );
   expect(
     show("Move it with 'swarmctl service move web.1 a'.", undefined, withRole("deployer")),
-  ).toBe("Move it with the command line (only an administrator can do this).");
+  ).toBe("Move it with the command line. Ask an administrator to do this.");
   expect(
     show("ask an administrator to run 'swarmctl stack lend a'", action, withRole("viewer")),
   ).toBe("ask an administrator to run `swarmctl stack lend a`");

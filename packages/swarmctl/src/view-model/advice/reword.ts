@@ -40,7 +40,8 @@ export function reword(text: string, remedy: Remedy | undefined, reader: Reader)
   if (text.length > lengthMax) return [{ kind: "text", text }];
   const parts: Part[] = [];
   const say = (words: string) => words !== "" && parts.push({ kind: "text", text: words });
-  let [end, note] = [0, ""];
+  const missing = new Set<Right>();
+  let end = 0;
   for (const { 0: all, 1: verb, 2: command = "", index } of text.matchAll(quoted)) {
     const before = text.slice(end, index);
     end = index + all.length;
@@ -50,16 +51,21 @@ export function reword(text: string, remedy: Remedy | undefined, reader: Reader)
     // Such a sentence is meant to be passed on.
     const isRequest = /\badministrator (?:to|confirm)\b[^;]*$/.test(text.slice(0, index));
     const asks = isDenied && !isRequest;
-    const who = right === "services" ? "a deployer or an administrator" : "an administrator";
-    const start = asks ? `ask ${who} to ${own === "run" ? "use" : own}` : own;
+    const start = asks ? `ask ${nameHolder(right)} to ${own === "run" ? "use" : own}` : own;
     say(before + (verb ? `${/^R/.test(verb) ? capitalize(start) : start} ` : ""));
-    if (asks && !verb) note = ` (only ${who} can do this)`;
+    if (asks && !verb) missing.add(right);
     if (!isDenied || (isRequest && part.kind === "code")) parts.push(part);
-    else if (part.kind === "code") say("the command line");
+    else if (part.kind === "code") say(before.endsWith("(") ? "on the command line" : "the command line");
     else parts.push({ kind: "name", text: part.text });
   }
-  say(note === "" ? text.slice(end) : text.slice(end).replace(/\.?$/, `${note}$&`));
+  const [right] = missing.size > 1 ? (["swarm"] as const) : missing;
+  const rest = text.slice(end);
+  say(right ? `${rest.replace(/\.$/, "")}. Ask ${nameHolder(right)} to do this.` : rest);
   return parts;
+}
+
+function nameHolder(right: Right): string {
+  return right === "services" ? "a deployer or an administrator" : "an administrator";
 }
 
 function replace(
