@@ -1,7 +1,7 @@
 // The remedies for which the page runs the command that the remedy names.
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { findNode } from "../../operations/find-object.ts";
+import { findNode, findService } from "../../operations/find-object.ts";
 import type { Change } from "../../ui/session/changes.ts";
 import type { RemedyCommand } from "../../view-model/areas/remedies.ts";
 import { backupCheck } from "../backup/check.ts";
@@ -73,5 +73,8 @@ export async function prepareRemedy(
   const { call: partial, summary, ...texts } = rows[action.kind](name);
   const call = { ...partial, subject };
   const planned = "dryRun" in call.command.flags && (await dryRun(context, call));
-  return { ...texts, ...planned, ...toSteps(context, call, summary) };
+  // A later update that has paused too is not the one that the user has confirmed.
+  const paused = action.kind === "resume" && (await findService(context, given));
+  const version = paused && { resolved: String(paused.specVersion?.index) };
+  return { ...texts, ...planned, ...version, ...toSteps(context, call, summary) };
 }

@@ -29,9 +29,13 @@ export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer 
     case "protect-data":
     case "prune":
     case "remove-stack":
+    case "restore":
     case "resume":
     case "test-receiver":
+    case "update-image":
       return { kind: remedy.kind, name: remedy.name };
+    case "revert-copy":
+      return { kind: remedy.kind, name: remedy.name, node: remedy.node };
     case "back-up-swarm":
       return { kind: "back-up", name: swarmKey };
     case "promote":
@@ -48,10 +52,6 @@ export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer 
       const { kind, name: stack, revision } = remedy;
       return revision === undefined ? { kind, stack } : { kind, stack, revision };
     }
-    case "add-key":
-    case "restore":
-    case "revert-copy":
-    case "update-image":
     case "backup-status":
     case "explain":
     case "gateway-status":
@@ -63,6 +63,7 @@ export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer 
     case "logs":
     case "task-logs":
       return "link";
+    case "add-key":
     case "check-image":
     case "check-network":
     case "choose-copy":

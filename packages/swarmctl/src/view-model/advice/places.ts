@@ -40,6 +40,7 @@ export const places: Readonly<Record<string, Place>> = {
   "backup verify": button("services", "Verify", data),
   "config ls": view("the list of configs", "configs"),
   events: view("the events", "events"),
+  "gateway enable": button("swarm", "Enable HTTPS", "routes", "--email"),
   "gateway status": view("the list of routes", "routes"),
   "job logs": view("the logs", "services/ID/logs"),
   "job ls": view("the list of jobs", "jobs"),
@@ -108,6 +109,8 @@ export const exceptions: ReadonlyMap<string, RegExp> = new Map([
   ["stack deploy", /\b(?:build|checkout|directory|push|relative path|same files)/],
   // The page refuses a restart that would continue a paused update.
   ["service update --force", /\b(?:deploy the new version|run it again|hook again)/],
+  // The button is there only while the gateway is disabled.
+  ["gateway enable", /\bnew default\b/],
   // These need a pipe.
   ["service logs", /\bgrep\b/],
   ["task exec", /\b(?:dump|save)\b/],
@@ -125,7 +128,7 @@ export const terminalCommands: Readonly<Record<Right | "none", readonly string[]
   swarm: names(`backup disable, backup enable, backup recover, backup rm, backup take-over,
     backup unpin, certificate add, certificate renew, cluster ca, cluster inspect,
     cluster join-token, cluster snapshot, cluster token, cluster unlock-key, cluster update,
-    down, gateway enable, image prune, login-rule, network doctor, node accept, node demote,
+    down, image prune, login-rule, network doctor, node accept, node demote,
     node promote, node reject, node remove, node rm, node update, node-group, user add-key,
     service move, stack lend, stack release, swarm, up, volume choose, volume export,
     volume import, volume rm, user offboard, web enable`),

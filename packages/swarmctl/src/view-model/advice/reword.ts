@@ -55,7 +55,8 @@ export function reword(text: string, remedy: Remedy | undefined, reader: Reader)
     say(before + (verb ? `${/^R/.test(verb) ? capitalize(start) : start} ` : ""));
     if (asks && !verb) missing.add(right);
     if (!isDenied || (isRequest && part.kind === "code")) parts.push(part);
-    else if (part.kind === "code") say(before.endsWith("(") ? "on the command line" : "the command line");
+    else if (part.kind === "code")
+      say(before.endsWith("(") ? "on the command line" : "the command line");
     else parts.push({ kind: "name", text: part.text });
   }
   const [right] = missing.size > 1 ? (["swarm"] as const) : missing;

@@ -41,7 +41,15 @@ function Piece({ part }: { part: Part }) {
     case "name":
       return <b>{part.text}</b>;
     case "code":
-      return <code>{part.text}</code>;
+      // A line must not break inside a flag.
+      return (
+        <code>
+          {part.text.split(/(?<= )(--[a-z-]{1,30})/).map((word, index) =>
+            // biome-ignore lint/suspicious/noArrayIndexKey: flags can repeat, and have no state.
+            index % 2 === 0 ? word : <span key={index}>{word}</span>,
+          )}
+        </code>
+      );
     case "link":
       return (
         <a className="inline" href={href(part.path)}>

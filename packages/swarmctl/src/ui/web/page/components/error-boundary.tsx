@@ -43,6 +43,7 @@ export function LoadFailure() {
 function Failure({ title, children }: { title: string; children: string }) {
   return (
     <div className="failure" role="alert">
+      <h1 className="visually-hidden">Error</h1>
       <Empty icon="alert" tone="error" title={title}>
         {children}
       </Empty>

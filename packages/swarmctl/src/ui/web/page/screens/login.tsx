@@ -50,7 +50,8 @@ export function Login(props: LoginProps) {
             </Choice>
           ))}
           <p className="muted">
-            To get a single-use login link, run <code>swarmctl web link</code>.
+            An administrator can create a single-use login link for you, under Users or with{" "}
+            <code>swarmctl web link</code>.
           </p>
         </>
       )}

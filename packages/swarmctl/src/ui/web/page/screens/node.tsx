@@ -36,7 +36,6 @@ export function Node({ id, tab }: { id: string; tab: string }) {
           />
         ))}
         <ActionButton action={{ kind: "label", nodeId, set: [], remove: [] }} />
-        <ActionButton action={{ kind: "prune", name: nodeId }} />
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("nodes", id, next)} />
       {tab === "" && <Summary node={node} />}
@@ -81,7 +80,7 @@ function Summary({ node }: { node: NodeSummary }) {
             }}
           />
         </Card>
-        <Card title="Resources">
+        <Card title="Resources" tools={<ActionButton action={{ kind: "prune", name: id }} />}>
           <Facts
             facts={{
               "Running tasks": String(runningTasks),
