@@ -64,7 +64,12 @@ function open(swarm: Swarm, more: object = {}, by?: string) {
   const plan = (action: Action) => planAction(context, action);
   const run = async (action: Action) => {
     const [planned, steps] = [await plan(action), [] as Step[]];
-    const verdict = await applyAction(context, action, planned.basis, (it) => void steps.push(it));
+    const { verdict } = await applyAction(
+      context,
+      action,
+      planned.basis,
+      (it) => void steps.push(it),
+    );
     return { planned, steps, verdict };
   };
   return { context, plan, run };
@@ -153,7 +158,9 @@ test("a removal shows what the person has issued first, and leaves the CA and th
   const removal = { kind: "offboard", name: "eve", keep: [] } as const;
   const { basis } = await plan(removal);
   swarm.addUser("spare", eve);
-  await expect(applyAction(context, removal, basis)).rejects.toThrow("nothing was changed");
+  await expect(applyAction(context, removal, basis, undefined)).rejects.toThrow(
+    "nothing was changed",
+  );
   const { planned, verdict } = await run(removal);
   const types = stepsOf(planned.steps, "change").map(({ type }) => type);
   expect(types.toSorted()).toEqual(["key", "receiver", "user", "user"]);

@@ -64,6 +64,8 @@ function describeRemoval(plan: Offboarding): readonly Step[] {
     const why = isInUse ? ", because your access depends on it" : "";
     return { kind: "info", text: `Keeps ${type} ${label}${why}` };
   });
+  const chores = listChores(plan);
+  const left = `the swarm cannot revoke what ${name} knows, so the notes below remain as your to-do list`;
   const notes = [
     itemCount > items.length && `${name} has issued ${itemCount - items.length} more`,
     steps.find(({ kind }) => kind === "access")?.detail,
@@ -72,7 +74,8 @@ function describeRemoval(plan: Offboarding): readonly Step[] {
     { kind: "change", effect: "remove", type: "user", name, remark: "with all keys and logins" },
     ...issued,
     ...notes.flatMap((text): Step | [] => (text ? { kind: "warning", text } : [])),
-    ...listChores(plan).map(({ text }): Step => ({ kind: "info", text: `Left for you: ${text}` })),
+    ...(chores.length > 0 ? [{ kind: "warning", text: left } as const] : []),
+    ...chores.map(({ text }): Step => ({ kind: "note", text })),
   ];
 }
 

@@ -72,7 +72,7 @@ export async function createLink(context: CommandContext, name: string): Promise
   const { grant, version } = await getUser(context, name);
   const link = await planLink(context, name);
   const text = `whoever opens the link acts as ${name} (${describeGrant(grant)})`;
-  context.report({ kind: "note", text });
+  context.report({ kind: "info", text });
   return { title: `Create a login link for ${name}`, message: "", resolved: `${version}`, ...link };
 }
 
@@ -95,7 +95,7 @@ async function planLink(
   await warnIfUnreachable(context);
   if (caller)
     context.report({
-      kind: "note",
+      kind: "info",
       text: "the link and its login end when your own key or login does",
     });
   return toSteps(

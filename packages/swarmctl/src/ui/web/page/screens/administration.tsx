@@ -168,15 +168,17 @@ function Removal({ isFinished, name, startedAt }: RemovalSummary) {
                 {chores.map(({ commands, text }) => (
                   <li key={text}>
                     {text}
-                    {commands.map((command) => (
-                      <p key={command}>
-                        {command.startsWith("swarmctl ") ? (
-                          <Advice text={`'${command}'`} />
-                        ) : (
-                          <code>{command}</code>
-                        )}
-                      </p>
-                    ))}
+                    <p>
+                      {commands.map((command) => (
+                        <span key={command}>
+                          {command.startsWith("swarmctl ") ? (
+                            <Advice text={`'${command}'`} />
+                          ) : (
+                            <code>{command}</code>
+                          )}
+                        </span>
+                      ))}
+                    </p>
                   </li>
                 ))}
               </ul>
