@@ -7,6 +7,8 @@ import type {
   PageAssets,
 } from "../../packages/swarmctl/src/ui/web/server/page-assets.ts";
 
+import { shareFirstPaint } from "./share-first-paint.ts";
+
 const source = "packages/swarmctl/src/ui/web/page";
 
 const contentTypes: Readonly<Record<string, string>> = {
@@ -31,6 +33,7 @@ export async function buildPage(): Promise<{ assets: PageAssets; metafile: Metaf
     jsx: "automatic",
     conditions: ["@swarmkit/source"],
     define: { "process.env.NODE_ENV": '"production"' },
+    plugins: [shareFirstPaint(`${source}/app.tsx`)],
     minify: true,
     metafile: true,
     logLevel: "warning",
