@@ -24,7 +24,15 @@ publicHoistPattern:
 # Exact versions, one place. Why each is here: docs/inside/decisions/0002-dependencies.md.
 catalog:
   "@biomejs/biome": 2.6.13
+  "@codemirror/autocomplete": 6.20.4
+  "@codemirror/commands": 6.11.2
+  "@codemirror/lang-yaml": 6.1.4
+  "@codemirror/language": 6.13.2
+  "@codemirror/lint": 6.9.8
+  "@codemirror/state": 6.7.6
+  "@codemirror/view": 6.45.0
   "@grpc/grpc-js": 1.14.7
+  "@lezer/highlight": 1.2.5
   "@noble/ciphers": 2.5.0
   "@tanstack/react-virtual": 3.15.8
   "@types/dns-packet": 5.6.5

@@ -424,6 +424,8 @@ export const layers: readonly Layer[] = [
   withPackage(pure("ui/web/server", "view-model", "ui/web/protocol"), "node:", "ws"),
   withPackage(
     pure("ui/web/page", "base/parse", "format", "view-model", "ui/web/protocol"),
+    "@codemirror",
+    "@lezer/highlight",
     "@tanstack/react-virtual",
     "@xterm",
     "anser",
