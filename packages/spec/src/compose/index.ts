@@ -12,6 +12,7 @@ export type {
   StackService,
   StackVolume,
 } from "./convert/types.ts";
+export { type KeyHint, listKeys } from "./list-keys.ts";
 export type { FileAnswer, Loading } from "./load/files.ts";
 export {
   findProjectName,
@@ -20,6 +21,7 @@ export {
   type ProjectOptions,
 } from "./load/project.ts";
 export type { VariableUse } from "./load/stored-variables.ts";
+export { parseEnvFile } from "./source/env-file.ts";
 export { formatPlace, type Place } from "./source/place.ts";
 export { type Problem, Problems } from "./source/problems.ts";
 export { readYaml } from "./source/read-yaml.ts";

@@ -29,6 +29,7 @@ export function convertData<Spec extends SecretSpec | ConfigSpec>(
             what: `${section}.${key} cannot be used`,
             why,
             remedy,
+            variable: data.environment,
           }),
         );
     const spec = isExternal ? undefined : (toSpec(data, project.name, name) as DeepPartial<Spec>);

@@ -139,6 +139,7 @@ export function parseVariables(
   for (const { name, line } of unset) {
     problems.warn(placeAt(line), {
       isUnsetVariable: true,
+      variable: name,
       what: `variable ${name} is not set`,
       why: "it defaults to an empty string",
       remedy: `set it, or use $$${name} for a literal dollar sign`,

@@ -20,6 +20,7 @@ export function dictionary<T>(
 ): Shape<ReadonlyMap<string, T>> {
   return {
     fields: shape.fields,
+    hasNames: true,
     read: (tree, reading) => {
       const { listed } = rules;
       if (tree.kind === "list" && listed !== undefined)

@@ -29,6 +29,8 @@ export interface Shape<T> {
   readonly takesNothing?: boolean;
   /** The fixed keys of the mapping, or of each item of the collection. The manual's list of keys is generated from them. */
   readonly fields?: Readonly<Record<string, Shape<unknown>>> | undefined;
+  /** Whether the user chooses the keys, so that `fields` are those of each value. */
+  readonly hasNames?: boolean;
   /** Why a deployment does not read the value. */
   readonly unusedReason?: string;
 }

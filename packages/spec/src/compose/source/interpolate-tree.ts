@@ -78,13 +78,14 @@ class Interpolator {
     this.hasRefused ||= isRefused;
     if (isRefused) return node;
     if (!result.ok) {
-      const { why, remedy } = result;
-      problems.refuse(node.place, { what: "variable interpolation failed", why, remedy });
+      const { why, remedy, variable } = result;
+      problems.refuse(node.place, { what: "variable interpolation failed", why, remedy, variable });
       return node;
     }
     for (const name of result.unset) {
       problems.warn(node.place, {
         isUnsetVariable: true,
+        variable: name,
         what: `variable ${name} is not set`,
         why: "it defaults to an empty string",
         remedy: `set it, give it a default as in \${${name}:-…}, or use $$${name} for a literal dollar sign`,

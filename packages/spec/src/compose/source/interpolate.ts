@@ -10,7 +10,12 @@ export type Interpolation =
       /** Unset variables that were replaced with an empty string. */
       readonly unset: readonly string[];
     }
-  | { readonly ok: false; readonly why: string; readonly remedy: string };
+  | {
+      readonly ok: false;
+      readonly why: string;
+      readonly remedy: string;
+      readonly variable?: string | undefined;
+    };
 
 /** Maximum nesting of default values. */
 const depthMax = 50;
@@ -19,9 +24,12 @@ const growthCharactersMax = 2 * 2 ** 20;
 
 class BadVariable extends Error {
   readonly remedy: string;
+  /** A required variable that is not set. */
+  readonly variable: string | undefined;
 
-  constructor(why: string, remedy: string) {
+  constructor(why: string, remedy: string, variable?: string) {
     super(why);
+    this.variable = variable;
     this.remedy = remedy;
   }
 }
@@ -33,7 +41,7 @@ export function interpolate(text: string, lookup: Lookup): Interpolation {
     return { ok: true, text: expand(text, { lookup, unset, depth: 0 }), unset };
   } catch (error) {
     if (!(error instanceof BadVariable)) throw error;
-    return { ok: false, why: error.message, remedy: error.remedy };
+    return { ok: false, why: error.message, remedy: error.remedy, variable: error.variable };
   }
 }
 
@@ -122,7 +130,11 @@ function expandBraces(inner: string, scope: Scope): string {
       const reason = expandWord().trim();
       const why = `variable ${name} is ${value === undefined ? "not set" : "empty"}`;
       const remedy = `set it in your shell, or in .env`;
-      throw new BadVariable(reason === "" ? why : `${why} (${reason})`, remedy);
+      throw new BadVariable(
+        reason === "" ? why : `${why} (${reason})`,
+        remedy,
+        value === undefined ? name : undefined,
+      );
     }
     default:
       if (value === undefined) scope.unset.push(name);

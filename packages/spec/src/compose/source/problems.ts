@@ -8,6 +8,8 @@ export interface ProblemText {
   readonly remedy: string;
   /** Marks a warning that --strict turns into an error. */
   readonly isUnsetVariable?: boolean;
+  /** The variable whose absence is the problem. */
+  readonly variable?: string | undefined;
 }
 
 export interface Problem extends ProblemText {
@@ -51,9 +53,9 @@ export class Problems {
 
   #add(problem: Problem): void {
     this.#counts[problem.kind] += 1;
-    const { place, what, why } = problem;
+    const { place, variable = "", what, why } = problem;
     // Deduplicate, because the same lines of a file can be read for several services.
-    const key = `${place === undefined ? what : formatPlace(place)} ${why}`;
+    const key = `${place === undefined ? what : formatPlace(place)} ${why} ${variable}`;
     if (this.#all.has(key) || this.#kept[problem.kind] >= problemsMax) return;
     this.#kept[problem.kind] += 1;
     this.#all.set(key, problem);
