@@ -2373,7 +2373,9 @@ export const messages: Readonly<Record<string, string>> = {
   SaveProjectFilesRequest: `swarmkit.extension.v1.SaveProjectFilesRequest
 1 stack string
 2 revision uint32
-3 data bytes`,
+3 data bytes
+4 if_unchanged bool
+5 base_digest string`,
   SaveProjectFilesResponse: `swarmkit.extension.v1.SaveProjectFilesResponse`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
   ScaleNodeGroupRequest: `swarmkit.extension.v1.ScaleNodeGroupRequest
@@ -2725,7 +2727,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 variables ProjectVariable repeated
 3 is_deployment bool
 4 removes_all bool
-5 is_undo bool`,
+5 is_undo bool
+6 if_unchanged bool`,
   UpdateVariablesResponse: `swarmkit.extension.v1.UpdateVariablesResponse`,
   UpdateVolumeRequest: `docker.swarmkit.v1.UpdateVolumeRequest
 1 volume_id string

@@ -4877,6 +4877,12 @@ export interface SaveProjectFilesRequest extends Message {
   readonly revision: number;
   /** As in RevealProjectResponse, and at most 256 KiB. The managers do not read it. */
   readonly data: Uint8Array;
+  /**
+   * Fails with ABORTED if there are current files, and they neither have base_digest nor equal the new ones. Earlier
+   * releases ignore these fields.
+   */
+  readonly ifUnchanged: boolean;
+  readonly baseDigest: string;
 }
 
 /** Empty. */
@@ -5623,6 +5629,11 @@ export interface UpdateVariablesRequest extends Message {
    * since becomes what it was, with its author. The others are ignored.
    */
   readonly isUndo: boolean;
+  /**
+   * Fails with ABORTED unless each variable still has the given updated_at, which is absent for a new one. Earlier
+   * releases ignore this field.
+   */
+  readonly ifUnchanged: boolean;
 }
 
 /** Empty. */

@@ -79,7 +79,7 @@ export function revealProject(
 }
 
 export function saveProjectFiles(
-  { data, revision, stack }: SaveProjectFilesRequest,
+  { baseDigest, data, ifUnchanged, revision, stack }: SaveProjectFilesRequest,
   tx: WriteTransaction,
   context: RequestContext,
   hash: Hash,
@@ -92,13 +92,21 @@ export function saveProjectFiles(
   if (record?.annotations.name !== stackRecords.namePrefix + key)
     return refuse("not-found", `stack ${stack} has no revision ${revision}`);
   const old = readProject(tx, stack);
+  const text = encodeBase64(data);
+  const [digest, current] = [hash(text), old.versions.at(-1)];
+  if (
+    ifUnchanged &&
+    current &&
+    isKept(tx, current) &&
+    ![baseDigest, digest].includes(current.digest)
+  )
+    return refuse("aborted", `${current.author} has stored other files for stack ${stack}`);
   const others = old.versions.filter((it) => it.recordId !== record.id && isKept(tx, it));
   // A client adds a revision before it prunes the oldest.
   const kept = others.slice(-revisionsMax);
   for (const { recordId } of old.versions.filter((it) => !kept.includes(it)))
     removeInternalSecret(tx, filesName(recordId));
-  const text = encodeBase64(data);
-  const version = { revision, recordId: record.id, digest: hash(text), ...stampOf(context, stack) };
+  const version = { revision, recordId: record.id, digest, ...stampOf(context, stack) };
   putInternalSecret(tx, filesName(record.id), text);
   putProject(tx, stack, { ...old, versions: [...kept, version] });
   return succeed({});

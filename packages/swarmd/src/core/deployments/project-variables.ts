@@ -22,6 +22,7 @@ import { encodeUtf8 } from "@swarmkit/spec/template";
 import type { RequestContext } from "../control/context.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, refuseWith, succeed } from "../lib/outcome.ts";
+import { toTimestamp } from "../lib/time.ts";
 import { removeInternalSecret } from "../records/internal-secrets.ts";
 import {
   putProject,
@@ -56,7 +57,7 @@ export function checkVariables(
   context: RequestContext,
   hash: Hash,
 ): Outcome<CheckVariablesResponse> {
-  const changes = { ...request, isDeployment: true, isUndo: false };
+  const changes = { ...request, isDeployment: true, isUndo: false, ifUnchanged: false };
   const update = planUpdate(readProject(view, request.stack), changes, context, hash);
   return update.ok ? succeed({ findings: review(view, update.value.proposed, request) }) : update;
 }
@@ -97,10 +98,11 @@ function review(
 
 function planUpdate(
   old: StoredProject,
-  { isDeployment, isUndo, stack, variables: changes }: Omit<UpdateVariablesRequest, "removesAll">,
+  request: Omit<UpdateVariablesRequest, "removesAll">,
   context: RequestContext,
   hash: Hash,
 ): Outcome<Update> {
+  const { ifUnchanged, isDeployment, isUndo, stack, variables: changes } = request;
   const invalid = checkChanges(stack, changes);
   if (invalid !== undefined) return invalid;
   const salt = old.salt || encodeBase64(context.randomBytes(saltBytes));
@@ -112,6 +114,8 @@ function planUpdate(
     const { isRemoved, name, value } = change;
     const before = all.get(keyOf(change));
     const digest = (text: string): string => hash(`${salt}${name}=${text}`).slice(-digestLength);
+    if (ifUnchanged && !isEqual(before && toTimestamp(before.at), change.updatedAt))
+      return refuse("aborted", `another client has changed the variable ${name} of stack ${stack}`);
     if (isUndo) {
       const restored = before?.author === stamp.author ? undo(before, change, digest) : before;
       if (restored === undefined) all.delete(keyOf(change));
