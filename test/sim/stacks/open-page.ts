@@ -2,10 +2,12 @@
 import { withCommands } from "../../../packages/swarmctl/src/commands/with-session.ts";
 import type { CommandContext } from "../../../packages/swarmctl/src/operations/command/context.ts";
 import { applyAction, planAction } from "../../../packages/swarmctl/src/ui/session/actions.ts";
-import { queries } from "../../../packages/swarmctl/src/ui/session/queries.ts";
+import { createQueries } from "../../../packages/swarmctl/src/ui/session/queries.ts";
 import type { Action } from "../../../packages/swarmctl/src/view-model/actions.ts";
 import { describeChange } from "../../../packages/swarmctl/src/view-model/steps.ts";
 import type { DeployWorld } from "./deploy-world.ts";
+
+const queries = createQueries({ isReadOnly: false, drafts: new Map() });
 
 export function openPage(world: DeployWorld) {
   const context = withCommands({

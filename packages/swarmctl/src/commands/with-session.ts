@@ -27,7 +27,7 @@ export async function withSession<Result>(
   const { identify } = await import("../ui/session/identify.ts");
   // Only the users' listener has users.
   const user = address === undefined ? undefined : await identify(context.client);
-  const session = await openSession(withCommands(context), user);
+  const session = await openSession(withCommands(context), user, { isReadOnly, drafts: new Map() });
   try {
     return await show({
       session,

@@ -327,7 +327,7 @@ async function loadStack(
     directory: adoption.directory,
     paths: listHostPaths(adoption),
   };
-  const options = { files, adopted, isLenient, requested: flags.home };
+  const options = { files, adopted, isLenient, isStored: !!stored, requested: flags.home };
   const {
     notes,
     stack: whole,

@@ -2,6 +2,7 @@
 import type { GetUsageRequest, GetUsageResponse } from "@swarmkit/proto/types";
 import { type AdminQueries, adminQueries } from "./areas/admin.ts";
 import { type InventoryQueries, inventoryQueries } from "./areas/inventory.ts";
+import { type ProjectQueries, projectQueries } from "./areas/project.ts";
 import { count, flag, matching, objectId, objectIds, optional } from "./checks.ts";
 import type { Reason } from "./summaries.ts";
 import type { Query, QueryTable } from "./tables.ts";
@@ -20,7 +21,7 @@ export interface ObjectReference {
   readonly id: string;
 }
 
-export interface Queries extends AdminQueries, InventoryQueries {
+export interface Queries extends AdminQueries, InventoryQueries, ProjectQueries {
   readonly usage: Query<Partial<GetUsageRequest>, GetUsageResponse>;
   readonly explain: Query<{ readonly taskId: string }, Explanation>;
   /** The text of `inspect`, with environment values hidden. */
@@ -40,6 +41,7 @@ export type QueryResult<Name extends QueryName> = Queries[Name]["result"];
 export const queryTable: QueryTable<Queries> = {
   ...adminQueries,
   ...inventoryQueries,
+  ...projectQueries,
   usage: {
     refreshMs: 5000,
     fields: {

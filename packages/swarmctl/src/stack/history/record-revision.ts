@@ -39,6 +39,8 @@ export interface RevisionHooks {
   readonly onUndone?: (() => Promise<void>) | undefined;
   /** Receives the number of the revision that describes the change, once or twice. A failure is only a warning. */
   readonly onRevision?: ((number: number) => Promise<void>) | undefined;
+  /** Runs under the lease, after a success has been recorded. */
+  readonly onEnd?: () => void;
 }
 
 export interface Change extends LeaseTerms, RevisionHooks {
@@ -95,6 +97,7 @@ export async function withRevision(
       throw error;
     }
     await tolerate(context, recordAfter(context, change, changes, undefined));
+    planned.onEnd?.();
   });
 }
 

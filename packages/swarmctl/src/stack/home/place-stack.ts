@@ -51,6 +51,8 @@ interface Place {
 export interface HomeOptions {
   readonly files: StackFiles;
   readonly isLenient: boolean;
+  /** Stored files have no checkout that a user could mistake for the home. */
+  readonly isStored: boolean;
   /** The value of --home. */
   readonly requested?: string | undefined;
   /** Where the Compose project runs that the stack takes over. */
@@ -125,7 +127,9 @@ export async function placeStack(
     stack: { ...stack, services },
     risks,
     home: homeRecords.toLabels(home),
-    notes: isNews ? [...describeHome(home, services, relative.length > 0, isHere), ...empty] : [],
+    notes: isNews
+      ? [...describeHome(home, services, relative.length > 0, isHere || options.isStored), ...empty]
+      : [],
     projectPaths: home.relativePaths,
     confirmsCopies: doubtful.length > 0,
     recordHome: async () => {

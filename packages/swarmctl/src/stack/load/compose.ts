@@ -6,6 +6,7 @@ export {
   formatPlace,
   formatProject,
   fromSwarm,
+  listKeys,
   loadProject,
   Problems,
   readYaml,

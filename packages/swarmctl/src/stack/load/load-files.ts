@@ -1,5 +1,11 @@
 // Loads the Compose files given on the command line.
-import type { FileAnswer, LoadedProject, Loading, ProjectOptions } from "@swarmkit/spec/compose";
+import type {
+  FileAnswer,
+  LoadedProject,
+  Loading,
+  Problems,
+  ProjectOptions,
+} from "@swarmkit/spec/compose";
 import { decodeLeniently, notText } from "../../base/parse/decode-text.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
@@ -17,13 +23,28 @@ export interface StackFiles {
   readonly pathVariables: ReadonlySet<string>;
 }
 
+type MoreOptions = Pick<ProjectOptions, "keepsVariables" | "stored">;
+
 /** Reports every problem in the files, then throws CliError if they are unusable. */
 export async function loadStackFiles(
   context: CommandContext,
   flags: FlagValues<FileFlags>,
   name: string | undefined,
-  more: Pick<ProjectOptions, "keepsVariables" | "stored"> = {},
+  more: MoreOptions = {},
 ): Promise<StackFiles> {
+  const { loaded, problems, ...rest } = await readStackFiles(context, flags, name, more);
+  reportProblems(context, problems, { isStrict: flags.strict });
+  // If loading failed, `reportProblems` has already thrown.
+  if (loaded === undefined) throw new Error("no project was loaded, but no problem was reported");
+  return { ...rest, loaded };
+}
+
+export async function readStackFiles(
+  context: FileContext,
+  flags: FlagValues<FileFlags>,
+  name: string | undefined,
+  more: MoreOptions,
+): Promise<Omit<StackFiles, "loaded"> & { loaded: LoadedProject | undefined; problems: Problems }> {
   const compose = await import("./compose.ts");
   const problems = new compose.Problems();
   const options = { ...toProjectOptions(context, flags), name, ...more };
@@ -34,10 +55,7 @@ export async function loadStackFiles(
     for (const variable of names ?? []) pathVariables.add(variable);
     return file;
   });
-  reportProblems(context, problems, { isStrict: flags.strict });
-  // If loading failed, `reportProblems` has already thrown.
-  if (loaded === undefined) throw new Error("no project was loaded, but no problem was reported");
-  return { compose, loaded, pathVariables };
+  return { compose, loaded, pathVariables, problems };
 }
 
 export function toProjectOptions(

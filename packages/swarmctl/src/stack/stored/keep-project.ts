@@ -7,18 +7,21 @@ import { keepProjectRow, readSetting } from "@swarmkit/spec/defaults";
 import { projectFilesBytesMax } from "@swarmkit/spec/deployments";
 import { nameSome } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
-import { ignoring } from "../../client/rpc-error.ts";
+import { hasStatus, ignoring } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { needsConsent, type Risk } from "../../operations/risks.ts";
+import type { ProjectBase } from "../../view-model/areas/project.ts";
 import type { RevisionHooks } from "../history/record-revision.ts";
 import type { PlanInput, StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
+import { changedMeanwhile, checkBase, keyOf } from "./edit-project.ts";
 import { listBuiltImages } from "./kept-parts.ts";
 import type { Authority } from "./limit-rights.ts";
 import type { OpenProject } from "./open-project.ts";
 import { findOvertaken } from "./overtaken-variables.ts";
+import { reportEdits, selectEdited } from "./plan-edits.ts";
 import { type PackedFiles, packFiles, saveFiles } from "./project-files.ts";
 import { findStoredProject } from "./variables.ts";
 
@@ -29,11 +32,13 @@ export interface ProjectPlan {
   readonly message: string | undefined;
   /** The stored variables, as they were when the files were loaded. */
   readonly known: readonly ProjectVariable[];
-  /** The checkout's variables, if they are to be stored. */
-  readonly supplied: VariableUse["supplied"];
+  /** The checkout's or the edited variables, if they are to be stored. */
+  readonly supplied: readonly (VariableUse["supplied"][number] & Partial<ProjectVariable>)[];
   /** The risks that the user has accepted by choosing a version in the shell. */
   readonly chosen: readonly string[];
   readonly files: PackedFiles | undefined;
+  /** The state of the project that was edited. Undefined without edits. */
+  readonly base: ProjectBase | undefined;
 }
 
 interface Planned {
@@ -51,19 +56,34 @@ export async function planProject<Prepared extends Planned>(
   const { authority, files, stored, variables: known } = open;
   const { input, plan, risks = [] } = prepared;
   const { stack } = plan;
-  const message = stored && `stored files of revision ${stored.version.revision}`;
-  const unkept = { authority, message, known, supplied: [], chosen: [], files: undefined };
+  const { edits } = open.flags;
+  const message = edits
+    ? "edited in the web UI"
+    : stored && `stored files of revision ${stored.version.revision}`;
   const isKept = plan.services.some((step) =>
     readSetting(keepProjectRow, toPlannedSpec(step), input.present.cluster),
   );
-  if (!isKept || plan.isRedacted) return { ...prepared, project: unkept };
+  const unkept = {
+    authority,
+    message,
+    known,
+    supplied: selectEdited(open, false),
+    chosen: listChosen(stack, open),
+    files: undefined,
+    base: edits?.base,
+  };
+  const withoutProject = () => {
+    reportEdits(context, open, input, unkept);
+    return { ...prepared, project: unkept };
+  };
+  if (!isKept || plan.isRedacted) return withoutProject();
   // The env files of stored files are empty, unless their writer has made them otherwise.
-  const supplied = stored ? [] : files.loaded.variables.supplied;
-  const chosen = files.loaded.variables.versions.map((name) => nameRisk("revert", stack, name));
+  const supplied = stored ? selectEdited(open, true) : files.loaded.variables.supplied;
+  const { chosen } = unkept;
   const checked = await context.client
     .call("CheckVariables", { stack, variables: supplied })
     .catch(ignoring("UNIMPLEMENTED"));
-  if (checked === undefined) return { ...prepared, project: unkept };
+  if (checked === undefined) return withoutProject();
   const own = [
     ...checked.findings.filter(needsConsent),
     ...(await findOvertaken(context, open, input, plan)),
@@ -71,11 +91,19 @@ export async function planProject<Prepared extends Planned>(
   if (open.flags.quiet !== true && !stored) tellShellValues(context, open);
   // After a deployment of single services, the others may not match these files.
   const packed = input.stack.isPartial ? undefined : collectFiles(context, open, input);
+  const project = { ...unkept, supplied, files: packed };
+  reportEdits(context, open, input, project);
   return {
     ...prepared,
     risks: [...risks.filter(({ risk }) => !own.some((it) => it.risk === risk)), ...own],
-    project: { ...unkept, supplied, chosen, files: packed },
+    project,
   };
+}
+
+/** A value that the user has just typed cannot come from a stale checkout. */
+function listChosen(stack: string, { files, flags }: OpenProject): readonly string[] {
+  const typed = flags.edits?.variables.flatMap((it) => (it.isImported ? [] : it.name)) ?? [];
+  return [...files.loaded.variables.versions, ...typed].map((it) => nameRisk("revert", stack, it));
 }
 
 /** With Compose, a value in front of a command is gone after it. */
@@ -112,21 +140,29 @@ export function storeWithDeployment(
 ): RevisionHooks {
   if (project === undefined) return {};
   const { acceptedRisks = [], client } = context;
-  const { chosen, files, supplied } = project;
+  const { base, chosen, files, supplied } = project;
   const known = new Map(project.known.map((it) => [keyOf(it), it]));
   let written: typeof supplied = [];
+  let isSaved = false;
   return {
     // A colleague who finishes an interrupted deployment must use the same values.
     async onBegin() {
+      if (base) await checkBase(client, stack, base);
       const touched = await findTouched(context, stack, project);
       written = supplied.filter((it) => {
         const old = touched.has(keyOf(it)) ? undefined : known.get(keyOf(it));
         // An administrator confirms a deployer's value by repeating it.
-        return old?.isRemoved !== false || old.value !== it.value || old.limit !== undefined;
+        const isNew = old?.isRemoved !== false || old.value !== it.value || old.limit !== undefined;
+        return isNew || it.isRemoved;
       });
-      const request = { stack, variables: written, isDeployment: true };
+      const request = { stack, variables: written, isDeployment: true, ifUnchanged: !!base };
       const intent = { acceptedRisks: [...acceptedRisks, ...chosen] };
-      if (written.length > 0) await client.call("UpdateVariables", withIntent(request, intent));
+      if (written.length === 0) return;
+      await client.call("UpdateVariables", withIntent(request, intent)).catch((error: unknown) => {
+        throw base && hasStatus(error, "ABORTED")
+          ? changedMeanwhile(stack, (error as Error).message)
+          : error;
+      });
     },
     async onUndone() {
       const variables = written.map(
@@ -135,7 +171,21 @@ export function storeWithDeployment(
       if (written.length > 0)
         await client.call("UpdateVariables", { stack, variables, isUndo: true });
     },
-    onRevision: files && ((revision) => saveFiles(context, stack, revision, files)),
+    onRevision:
+      files &&
+      (async (revision) => {
+        await saveFiles(context, stack, revision, files, base?.digest);
+        isSaved = true;
+      }),
+    // A checkout still has its files, but the page would now discard its draft.
+    onEnd() {
+      if (base === undefined || files === undefined || isSaved) return;
+      throw new CliError("conflict", {
+        what: `stack ${stack} was deployed, but your files were not stored`,
+        why: "another client has stored other files at the same time, or the history could not be written",
+        remedy: "your draft is kept; return to it, and deploy again",
+      });
+    },
   };
 }
 
@@ -163,10 +213,6 @@ async function findTouched(
     why: `another client has changed the stored ${nameSome([...names])} in the meantime`,
     remedy: "deploy again",
   });
-}
-
-function keyOf({ file, name }: Pick<ProjectVariable, "file" | "name">): string {
-  return `${name}=${file}`;
 }
 
 /** A rollback's revision gets the files of the one that it returns to. They are read first, because that one may be pruned. */

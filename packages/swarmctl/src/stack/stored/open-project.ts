@@ -2,7 +2,7 @@
 
 import type { ProjectFiles, ProjectVariable } from "@swarmkit/proto/types";
 import { combineLimits } from "@swarmkit/spec/admission";
-import type { LoadedProject } from "@swarmkit/spec/compose";
+import type { LoadedProject, Problem } from "@swarmkit/spec/compose";
 import { nameSome } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -12,6 +12,8 @@ import {
   flagName,
 } from "../../operations/command/define-command.ts";
 import { revisionFlag } from "../../operations/history/revision-flag.ts";
+import type { ProjectEdits } from "../../view-model/areas/project.ts";
+import { reportProblems } from "../check/report-problems.ts";
 import type { FileFlags } from "../load/file-flags.ts";
 import { loadData, loadSeccompProfiles } from "../load/load-data.ts";
 import {
@@ -26,10 +28,12 @@ import { guardFiles } from "../loans/guard-files.ts";
 import { listLentPaths } from "../loans/lent-paths.ts";
 import { unfoldStack } from "../plan/pod-parts.ts";
 import { chooseStack } from "../project/find-project.ts";
+import { checkEdits } from "./check-edits.ts";
+import { checkBase, editFiles, editVariables, loadBaseFiles } from "./edit-project.ts";
 import { withoutBuildSecrets } from "./kept-parts.ts";
 import { type Authority, limitRights } from "./limit-rights.ts";
 import { describeOutdated, loadStoredFiles, type StoredFiles } from "./project-files.ts";
-import { confineToFiles, RecordedFiles } from "./project-sources.ts";
+import { confineToFiles, RecordedFiles, toFileFlags } from "./project-sources.ts";
 import { findStoredProject } from "./variables.ts";
 
 export interface StoredFlags {
@@ -50,6 +54,8 @@ export type SourceFlags = FlagValues<
     StoredFlags & {
       readonly adopt: boolean;
       readonly build: boolean;
+      /** Not a flag of the command line: the page lays these over the stored project. */
+      readonly edits: ProjectEdits;
       readonly quiet: boolean;
       readonly uploadBinds: boolean;
       readonly withRegistryAuth: boolean;
@@ -66,6 +72,8 @@ export interface OpenProject<Flags extends SourceFlags = SourceFlags> {
   readonly stored: StoredFiles | undefined;
   /** All that the swarm stores, whether or not the files use them. */
   readonly variables: readonly ProjectVariable[];
+  /** The variables that the edits set or remove. */
+  readonly changed: readonly ProjectVariable[];
   readonly recorded: RecordedFiles;
   readonly authority: Authority | undefined;
 }
@@ -102,13 +110,21 @@ export async function openProject<Flags extends SourceFlags>(
     throw error;
   });
   const context = guardFiles(recorded.context, lent);
-  const options = { stored: { variables, isCheckout: stored === undefined } };
+  const { all = variables, changed = [] } = flags.edits
+    ? editVariables(variables, flags.edits)
+    : {};
+  if (flags.edits && stored && stack) {
+    // The values were read after the first check.
+    await checkBase(given.client, stack, flags.edits.base);
+    reportErrors(given, (await checkEdits(given, stack, stored.project, all)).problems);
+  }
+  const options = { stored: { variables: all, isCheckout: stored === undefined } };
   const own = await loadStackFiles(context, flags, stack, options);
   const files = stored ? { ...own, loaded: withoutBuildSecrets(own.loaded) } : own;
   checkImages(files.loaded, flags, stored);
-  const authority = findAuthority(files.loaded, stored);
+  const authority = findAuthority(files.loaded, stored, flags.edits !== undefined);
   const limited = limitRights(context, authority);
-  return { context: limited, flags, files, stored, variables, recorded, authority };
+  return { context: limited, flags, files, stored, variables, changed, recorded, authority };
 }
 
 /** Returns the files that a deployment from the checkout would store. */
@@ -132,6 +148,7 @@ async function chooseSource<Flags extends SourceFlags>(
   flags: Flags,
   given: string | undefined,
 ): Promise<{ flags: Flags; name: string | undefined; stored?: StoredFiles }> {
+  if (flags.edits && given) return await chooseEdited(context, flags, given, flags.edits);
   if (!flags.stored && !flags.revision) return { flags, name: given };
   const local = localFlags.find((key) => flags[key]);
   if (local !== undefined)
@@ -154,13 +171,40 @@ async function chooseSource<Flags extends SourceFlags>(
       kind: "progress",
       text: `Stored files of revision ${revision}, by ${author}`,
     });
-  const { buildsAll, composeFiles, directory, profiles, uploadsBinds } = stored.project;
-  const own = {
-    file: composeFiles,
-    projectDirectory: directory,
+  return { name, stored, flags: withStoredFlags(flags, stored.project) };
+}
+
+async function chooseEdited<Flags extends SourceFlags>(
+  { client }: CommandContext,
+  flags: Flags,
+  name: string,
+  { base, files, isPasted }: ProjectEdits,
+): Promise<{ flags: Flags; name: string; stored: StoredFiles }> {
+  await checkBase(client, name, base);
+  const stored = editFiles(
+    isPasted ? undefined : await loadBaseFiles(client, name, base.digest),
+    files,
+  );
+  // The user has chosen outdated files, as with --revision.
+  const revision = stored.isOutdated ? stored.version.revision : undefined;
+  return { name, stored, flags: withStoredFlags({ ...flags, revision }, stored.project) };
+}
+
+function withStoredFlags<Flags extends SourceFlags>(flags: Flags, project: ProjectFiles): Flags {
+  const { buildsAll: build, profiles, uploadsBinds: uploadBinds } = project;
+  return {
+    ...flags,
+    ...toFileFlags(project),
     profile: flags.profile ?? profiles,
+    build,
+    uploadBinds,
   };
-  return { name, stored, flags: { ...flags, ...own, build: buildsAll, uploadBinds: uploadsBinds } };
+}
+
+/** The deployment's own loading reports the rest. */
+function reportErrors(context: CommandContext, problems: readonly Problem[]): void {
+  const all = problems.filter(({ kind }) => kind === "error");
+  reportProblems(context, { all, count: () => all.length });
 }
 
 /** Loading the files reports their problems. */
@@ -202,6 +246,7 @@ function checkImages(
 function findAuthority(
   { variables }: LoadedProject,
   stored: StoredFiles | undefined,
+  isEdited: boolean,
 ): Authority | undefined {
   const foreign = variables.taken.filter(({ limit }) => limit !== undefined);
   const limit = combineLimits([stored?.version, ...foreign].map((it) => it?.limit));
@@ -213,6 +258,9 @@ function findAuthority(
         `stored ${names}`,
         "review the values with 'swarmctl stack env ls --show-values', and repeat the change with 'stack env set' or 'stack env rm'",
       ];
-  const remedy = `a deployment with the ${what} has only the rights of ${limit.writers.join(" and ")}, who made the last change; to use your own, ${how}`;
+  const inPage = stored?.version.limit
+    ? "replace the files with one that you have reviewed, or deploy from a checkout"
+    : "review the values, and enter them again";
+  const remedy = `a deployment with the ${what} has only the rights of ${limit.writers.join(" and ")}, who made the last change; to use your own, ${isEdited ? inPage : how}`;
   return { limit, remedy };
 }

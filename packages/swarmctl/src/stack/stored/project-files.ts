@@ -80,17 +80,22 @@ export interface PackedFiles extends Pick<ProjectVersion, "limit"> {
   readonly data: Uint8Array;
 }
 
-/** Files that came from the swarm keep their limit, or an administrator's deployment would make them trusted. */
+/**
+ * Files that came from the swarm keep their limit, or an administrator's deployment would make them trusted. With
+ * `baseDigest`, the leader refuses to replace any other files.
+ */
 export async function saveFiles(
   context: CommandContext,
   stack: string,
   revision: number,
   { data, limit }: PackedFiles,
+  baseDigest?: string,
 ): Promise<void> {
   const current = (await findStoredProject(context.client, stack)).versions.at(-1);
   const digest = createHash("sha256").update(Buffer.from(data).toString("base64")).digest("hex");
   const isSaved = current?.revision === revision && current.digest === `sha256:${digest}`;
   if (isSaved && (current.limit === undefined || limit !== undefined)) return;
   const { client } = limitRights(context, limit && { limit, remedy: "" });
-  await client.call("SaveProjectFiles", { stack, revision, data }).catch(ignoring("UNIMPLEMENTED"));
+  const request = { stack, revision, data, ifUnchanged: baseDigest !== undefined, baseDigest };
+  await client.call("SaveProjectFiles", request).catch(ignoring("UNIMPLEMENTED"));
 }

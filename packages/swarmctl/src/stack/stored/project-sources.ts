@@ -9,6 +9,7 @@ import type { TreeFile } from "../../local/list-tree.ts";
 import type { LocalFiles } from "../../local/local-files.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
+import type { FileFlags } from "../load/file-flags.ts";
 import type { StackFiles } from "../load/load-files.ts";
 
 /** Reads each file once, because a pipe cannot be read again, and remembers all but the secrets. */
@@ -38,6 +39,10 @@ export class RecordedFiles {
       },
       openLocalFiles: async () => this.#watch(await given.openLocalFiles()),
     };
+  }
+
+  get composePaths(): readonly string[] {
+    return [...this.#composeFiles.keys()];
   }
 
   /** Call it after the deployment has been planned. */
@@ -128,12 +133,17 @@ export function confineToFiles(context: CommandContext, project: ProjectFiles): 
   };
 }
 
+export function toFileFlags(project: ProjectFiles): FlagValues<FileFlags> {
+  const { composeFiles, directory, profiles } = project;
+  return { file: composeFiles, projectDirectory: directory, profile: profiles };
+}
+
 const notStored = {
   why: "it is not among the stack's stored files",
   remedy: "deploy from the project's directory",
 };
 
-function nameIn(directory: string, path: string): string {
+export function nameIn(directory: string, path: string): string {
   return path === "-" ? path : relativePath(directory, path);
 }
 

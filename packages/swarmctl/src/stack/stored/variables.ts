@@ -7,10 +7,10 @@ import { ifUnsupported, ignoring } from "../../client/rpc-error.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 
 /** Services often name the file that also has the project's own variables, so the two are changed together. */
-const dotEnv = ".env";
+export const dotEnv = ".env";
 const ownFiles: readonly string[] = ["", dotEnv];
 
-const noProject: GetProjectResponse = {
+export const noProject: GetProjectResponse = {
   variables: [],
   versions: [],
   currentRevision: 0,
@@ -89,13 +89,17 @@ export async function removeAllVariables(client: ControlClient, stack: string): 
   await client.call("UpdateVariables", { stack, removesAll: true }).catch(unsupported);
 }
 
+/** Returns the file's name, or an empty one for those that are changed together. */
+export function toGroup(file: string): string {
+  return ownFiles.includes(file) ? "" : file;
+}
+
 /** Returns the files that have the variable or, if none has, those from which it was removed. */
 function findHomes(
   stored: readonly ProjectVariable[],
   name: string,
   file: string | undefined,
 ): readonly string[] {
-  const toGroup = (it: string): string => (ownFiles.includes(it) ? dotEnv : it);
   const named = stored.filter(
     (it) => it.name === name && toGroup(it.file) === toGroup(file ?? it.file),
   );
@@ -105,7 +109,7 @@ function findHomes(
     return named.flatMap((it) => (toGroup(it.file) === group ? it.file : []));
   throw usageError(
     `variable ${name} is ambiguous`,
-    `it is stored for ${[group, ...others].join(" and ")}`,
+    `it is stored for ${[group, ...others].map((it) => it || dotEnv).join(" and ")}`,
     "choose one with --for",
   );
 }

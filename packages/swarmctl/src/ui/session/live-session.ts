@@ -11,7 +11,8 @@ import { hangUpTimeoutMs, type OpenConsole, openConsole } from "./console.ts";
 import { startFeed } from "./feed.ts";
 import { toUnfinished } from "./follow.ts";
 import { streamLogs, streamSearch } from "./logs.ts";
-import { queries } from "./queries.ts";
+import type { Workspace } from "./project-queries.ts";
+import { createQueries } from "./queries.ts";
 import { attempt, withCancel } from "./scope.ts";
 
 const flushIntervalMs = 100;
@@ -31,11 +32,13 @@ export interface LiveSession extends ViewSession {
 export async function openSession(
   command: SessionContext,
   user?: UserSummary,
+  workspace: Workspace = { isReadOnly: false, drafts: new Map() },
 ): Promise<LiveSession> {
   const over = new AbortController();
   const context = withCancel(command, over.signal);
   const { now, pause, signal } = context;
   const current = (): SessionContext => ({ ...context, nowMs: now() });
+  const queries = createQueries(workspace);
   const store = new ViewStore();
   const listeners = new Set<(update: ViewUpdate) => void>();
   const consoles = new Set<OpenConsole>();

@@ -8,12 +8,19 @@ import { formatRelative } from "../../format/time.ts";
 import { findService, findTask } from "../../operations/find-object.ts";
 import { loadExcerpt } from "../../operations/last-log-lines.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
+import type { ProjectQueries } from "../../view-model/areas/project.ts";
+import type { QueryName } from "../../view-model/queries.ts";
 import { adminHandlers } from "./admin-queries.ts";
 import { describeObject } from "./describe.ts";
 import { explainMissing, type Handlers } from "./handlers.ts";
 import { inventoryHandlers } from "./inventory-queries.ts";
+import { createProjectHandlers, type Workspace } from "./project-queries.ts";
 
-export const queries: Handlers = {
+export function createQueries(workspace: Workspace): Handlers {
+  return { ...queries, ...createProjectHandlers(workspace) };
+}
+
+const queries: Handlers<Exclude<QueryName, keyof ProjectQueries>> = {
   ...adminHandlers,
   ...inventoryHandlers,
   usage: ({ client }, request) =>

@@ -27,12 +27,16 @@ export function createLoginService(context: SessionContext, managers: Managers):
       throw hasStatus(error, "PERMISSION_DENIED") ? loginFailed(error, "") : error;
     });
     if (user === undefined) throw loginFailed("the token is empty", "log in again");
+    // A reload closes the view, so the login has the drafts.
+    const drafts = new Map<string, string>();
     return {
       name: user.name,
       expiresAt: toMs(user.keys[0]?.expiresAt) || Infinity,
       openView: () =>
-        openUserView({ ...context, findPlace: () => managers.place }, () =>
-          managers.connectAs(key),
+        openUserView(
+          { ...context, findPlace: () => managers.place },
+          () => managers.connectAs(key),
+          drafts,
         ),
       async logOut() {
         const client = managers.connectAs(key);

@@ -16,6 +16,7 @@ const rightsCheckMs = 5000;
 export async function openUserView(
   command: SessionContext,
   connect: () => ControlClient,
+  drafts: Map<string, string>,
 ): Promise<OpenedView> {
   const client = connect();
   const over = new AbortController();
@@ -23,7 +24,7 @@ export async function openUserView(
   let user: UserSummary | undefined;
   try {
     user = await identify(client);
-    const session = await openSession(context, user);
+    const session = await openSession(context, user, { isReadOnly: false, drafts });
     const failed = new Promise<void>((resolve) =>
       session.subscribe(({ connection }) => {
         if (connection.state === "failed") resolve();

@@ -1,14 +1,58 @@
 // A stack's variables, on its page.
+import { FailureNotice } from "../components/answer.tsx";
 import { Card } from "../components/layout.tsx";
+import { Notice } from "../components/states.tsx";
 import { useRight } from "../data/live.ts";
+import { useQuery } from "../data/query.ts";
 import { stackHref } from "../location.ts";
+import { listEdited, toEditing, useDraftStore } from "./draft.ts";
+import { Conflict, DeployButton, DiscardButton } from "./draft-controls.tsx";
+import { Variables } from "./variables.tsx";
 
 /** Renders nothing for a user who may not deploy. */
 export function VariablesCard({ stack }: { stack: string }) {
-  if (!useRight("services")) return null;
+  return useRight("services") && <FreshCard stack={stack} />;
+}
+
+function FreshCard({ stack }: { stack: string }) {
+  return <StoredCard key={useDraftStore(stack).state.deployments} stack={stack} />;
+}
+
+function StoredCard({ stack }: { stack: string }) {
+  const store = useDraftStore(stack);
+  const { failure = store.state.failure, value: project } = useQuery("project", { stack });
+  if (!project || !store.state.isLoaded)
+    return failure && <FailureNotice failure={failure} tone="warning" />;
+  const editing = toEditing(store, project, stack);
+  const { draft, hasDraft } = editing;
+  if (draft.isPasted && !hasDraft && project.variables.every((it) => it.isRemoved)) return null;
+  const paths = listEdited(draft).map(({ path }) => path);
+  // Whatever is deployed from here must be visible here.
+  const needsEditor = draft.isPasted || paths.length > 0;
+  const tools = hasDraft && (
+    <>
+      <DiscardButton editing={editing} />
+      {needsEditor ? (
+        <a className="button" href={`${stackHref(stack)}/edit`}>
+          Open draft
+        </a>
+      ) : (
+        <DeployButton editing={editing} />
+      )}
+    </>
+  );
   return (
-    <Card title="Variables">
-      <a href={`${stackHref(stack)}/edit`}>Edit</a>
+    <Card title="Variables" tools={tools}>
+      {failure && <FailureNotice failure={failure} tone="warning" />}
+      {!needsEditor && <Conflict editing={editing} />}
+      {hasDraft && needsEditor && (
+        <Notice tone="idle">
+          {paths.length > 0
+            ? `Your draft changes ${paths.join(", ")}, and is not deployed yet.`
+            : "To deploy these changes, open the draft and add the stack's Compose file."}
+        </Notice>
+      )}
+      <Variables editing={editing} />
     </Card>
   );
 }

@@ -1,0 +1,151 @@
+// The changes that have not been deployed. The web server keeps them for the login, and the browser stores nothing,
+// because any line of a Compose file may have a password.
+import { useEffect, useSyncExternalStore } from "react";
+import {
+  type DraftFile,
+  fromExact,
+  type ProjectAction,
+  type ProjectEdits,
+  type ProjectSummary,
+  toBase,
+  toExact,
+} from "../../../../view-model/areas/project.ts";
+import type { Failure, ViewSession } from "../../../../view-model/session.ts";
+import { useLive, useMirror } from "../data/live.ts";
+
+export interface Draft
+  extends Omit<ProjectEdits, "files">,
+    Pick<ProjectAction, "message" | "prunes"> {
+  /** Of a new stack. */
+  readonly name: string;
+  /** All files, from the first edit of any. */
+  readonly files: readonly DraftFile[];
+}
+
+export interface DraftState {
+  readonly isLoaded: boolean;
+  readonly draft?: Draft | undefined;
+  /** Why the server does not have the draft. */
+  readonly failure?: Failure | undefined;
+  /** Counts the deployments that have ended, after each of which the project is read again. */
+  readonly deployments: number;
+}
+
+/** Outlives the screens, because a deployment can end on any of them. */
+class DraftStore {
+  state: DraftState = { isLoaded: false, deployments: 0 };
+  readonly #session: ViewSession;
+  readonly #stack: string;
+  readonly #listeners = new Set<() => void>();
+  #saved: Draft | undefined;
+  #isBusy = false;
+
+  constructor(session: ViewSession, stack: string) {
+    this.#session = session;
+    this.#stack = stack;
+    addEventListener("beforeunload", (event) => {
+      if (this.#saved !== this.state.draft && this.state.failure) event.preventDefault();
+    });
+  }
+
+  readonly subscribe = (listener: () => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  set(changes: Partial<DraftState>): void {
+    this.#publish(changes);
+    void this.synchronize();
+  }
+
+  /** Sends one request at a time, so that an earlier draft cannot overtake a later one. */
+  async synchronize(): Promise<void> {
+    const { draft, isLoaded } = this.state;
+    if (this.#isBusy || (isLoaded && draft === this.#saved)) return;
+    this.#isBusy = true;
+    const next = isLoaded && { next: draft ? toExact(draft) : "" };
+    const outcome = await this.#session.query("draft", { stack: this.#stack, ...next });
+    this.#isBusy = false;
+    if (!outcome.ok) return this.#publish({ failure: outcome.failure });
+    this.#saved = outcome.value === "" ? draft : fromExact<Draft>(outcome.value);
+    this.set({ failure: undefined, isLoaded: true, ...(!isLoaded && { draft: this.#saved }) });
+  }
+
+  #publish(changes: Partial<DraftState>): void {
+    this.state = { ...this.state, ...changes };
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+const stores = new Map<string, DraftStore>();
+
+export function useDraftStore(stack: string): DraftStore {
+  const { session } = useLive();
+  const isLive = useMirror(({ connection }) => connection.state === "live");
+  const store = stores.get(stack) ?? new DraftStore(session, stack);
+  stores.set(stack, store);
+  useSyncExternalStore(store.subscribe, () => store.state);
+  useEffect(() => {
+    if (isLive) void store.synchronize();
+  }, [store, isLive]);
+  return store;
+}
+
+/** A project with its draft, which is empty until the first change. */
+export interface Editing {
+  readonly stack: string;
+  readonly project: ProjectSummary;
+  readonly draft: Draft;
+  readonly hasDraft: boolean;
+  change(changes: Partial<Draft>): void;
+  discard(): void;
+  onEnd(outcome: { readonly ok: boolean }): void;
+}
+
+/** `stack` is the name so far if the stack is new. It has no earlier state then, with which a draft could conflict. */
+export function toEditing(
+  store: DraftStore,
+  project: ProjectSummary,
+  stack: string,
+  isNew = false,
+): Editing {
+  const base = toBase(project);
+  const isPasted = isNew || project.files?.isOutdated !== false;
+  const empty: Draft = {
+    base,
+    isPasted,
+    files: [],
+    variables: [],
+    message: "",
+    prunes: false,
+    name: "",
+  };
+  const shown = store.state.draft;
+  return {
+    stack,
+    project,
+    draft: { ...empty, ...shown, ...(isNew && { base }) },
+    hasDraft: shown !== undefined,
+    change(changes) {
+      const draft = { ...empty, ...store.state.draft, ...changes };
+      const count = listEdited(draft).length + draft.variables.length;
+      const isEmpty = count === 0 && !draft.message && !draft.prunes && !draft.name;
+      store.set({ draft: isEmpty && draft.isPasted === isPasted ? undefined : draft });
+    },
+    discard: () => store.set({ draft: undefined }),
+    onEnd({ ok }) {
+      const { deployments, draft } = store.state;
+      // What was edited during the deployment is not part of it.
+      store.set({ deployments: deployments + 1, draft: ok && draft === shown ? undefined : draft });
+    },
+  };
+}
+
+export function listEdited({ files }: Draft): ProjectEdits["files"] {
+  return files.flatMap(({ original, path, text }) => (text === original ? [] : { path, text }));
+}
+
+export function toEdits(draft: Draft): ProjectEdits {
+  const { base, isPasted, variables } = draft;
+  return { base, isPasted, files: listEdited(draft), variables };
+}
