@@ -1,5 +1,5 @@
 // The building blocks that give every screen the same structure.
-import { Fragment, type ReactNode, useEffect } from "react";
+import { Fragment, type ReactNode, useEffect, useState } from "react";
 import { Icon } from "./icon.tsx";
 
 interface PageHeadProps {
@@ -28,8 +28,26 @@ export function PageHead({ title, parent, badge, subtitle, children }: PageHeadP
         </div>
         {subtitle && <p className="muted">{subtitle}</p>}
       </div>
-      {children && <div className="row">{children}</div>}
+      {children && <HeadTools>{children}</HeadTools>}
     </div>
+  );
+}
+
+/** On a phone, many buttons would push the content off the first screen, so the style sheet folds them. */
+function HeadTools({ children }: { children: ReactNode }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button
+        type="button"
+        className="button fold"
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        Actions
+      </button>
+      <div className="row">{children}</div>
+    </>
   );
 }
 
