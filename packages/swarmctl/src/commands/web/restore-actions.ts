@@ -28,7 +28,7 @@ export async function prepareRestore(
 ): Promise<Change> {
   const { client, nowMs, report } = context;
   const { files, id, timeMs } = await reviewRestore(context, name, wantedId);
-  const source = `the backup from ${formatRelative(Math.min(timeMs, nowMs), nowMs)}`;
+  const source = `the backup from ${describeTime(timeMs, nowMs)}`;
   const { service, steps } = await readLocalData(client, (state) => {
     const [service] = state.find("service", { by: "name", name });
     return { service, steps: service ? describeRestore(state, service, files) : [] };
@@ -118,6 +118,12 @@ function describeEffect(
   ];
 }
 
+/** The server does not know the browser's time zone. */
+function describeTime(timeMs: number, nowMs: number): string {
+  const utc = new Date(timeMs).toISOString().slice(0, 16).replace("T", " ");
+  return `${formatRelative(Math.min(timeMs, nowMs), nowMs)} (${utc} UTC)`;
+}
+
 async function findRestoreId(
   { client }: CommandContext,
   name: string,
@@ -183,7 +189,7 @@ export async function prepareRevert(
       text: `${nameSome([...new Set(silent.map((it) => it.hostname))])} did not answer, so old copies that belong together may be missing from this plan`,
       remedy: "try again when the node is ready",
     });
-  const age = atMs === 0 ? "" : ` from ${formatRelative(Math.min(atMs, nowMs), nowMs)}`;
+  const age = atMs === 0 ? "" : ` from ${describeTime(atMs, nowMs)}`;
   const isUndo = reason === "restore";
   const isOneNode = reverts.every(({ nodeId }) => nodeId === reverts[0]?.nodeId);
   return {

@@ -16,6 +16,7 @@ import { Empty } from "../components/states.tsx";
 import { capitalize } from "../components/status.tsx";
 import { formatDate, plural } from "../components/text.tsx";
 import { choosePoints, formatMoment } from "../data/backups.ts";
+import { useLive } from "../data/live.ts";
 import { compareText } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
 import { ActionButton } from "./actions.tsx";
@@ -88,10 +89,11 @@ interface CardProps {
 }
 
 function DataCard({ data: { mounts, name, oldCopies }, status, backups }: CardProps) {
+  const isDeployer = useLive().session.info?.user?.role === "deployer";
   const hasBackups = status?.backupId || backups?.value?.rows.some((row) => row.name === name);
   const notes = status?.notes.map((line) => capitalize(line.slice(name.length + 2))) ?? [];
   return (
-    <section className="card" aria-label={`Data of ${name}`}>
+    <section className="card data-card" aria-label={`Data of ${name}`}>
       <div className="card-head">
         <div className="row">
           <h2>{name}</h2>
@@ -131,6 +133,9 @@ function DataCard({ data: { mounts, name, oldCopies }, status, backups }: CardPr
           <OldCopies name={name} all={oldCopies} />
         </div>
       )}
+      {hasBackups && isDeployer && (
+        <p className="caption">Only an administrator can restore data.</p>
+      )}
     </section>
   );
 }
@@ -154,15 +159,15 @@ function RestorePoints({
             {all.length === 0 && <li className="muted">None yet.</li>}
             {(showsAll ? all : first).map(({ bytes, createdAt, id: backupId, marks }) => {
               const moment = formatMoment(createdAt, Date.now());
+              const facts = [
+                bytes > 0 && formatBytes(bytes),
+                ...marks.filter((it) => it !== "unscheduled"),
+              ];
               return (
                 <li key={backupId}>
                   <div>
-                    <p title={formatDate(createdAt)}>{moment}</p>
-                    <p className="muted">
-                      {[bytes > 0 && formatBytes(bytes), ...marks, backupId]
-                        .filter(Boolean)
-                        .join(" · ")}
-                    </p>
+                    <p title={`Backup ${backupId}, ${formatDate(createdAt)}`}>{moment}</p>
+                    <p className="muted">{facts.filter(Boolean).join(" · ")}</p>
                   </div>
                   <ActionButton
                     action={{ kind: "restore", name, backupId }}
@@ -198,11 +203,10 @@ function OldCopies({ name, all }: { name: string; all: readonly OldCopiesSummary
           return (
             <li key={`${nodeId} ${copy.name}`}>
               <div>
-                <p title={copy.name}>
-                  {[moment, reasons[reason] ?? "Replaced"].filter(Boolean).join(" · ")}
-                </p>
+                <p title={copy.name}>{reasons[reason] ?? "Replaced data"}</p>
+                <p className="muted">{moment}</p>
                 <p className="muted">
-                  {originals.join(", ")} on {hosts.join(", ")}
+                  {originals.join(", ")} <span className="host">on {hosts.join(", ")}</span>
                 </p>
               </div>
               <ActionButton
