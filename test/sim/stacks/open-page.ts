@@ -25,7 +25,10 @@ export function openPage(world: DeployWorld) {
     const lines = steps.map((it) =>
       it.kind === "change" ? describeChange(it) : "text" in it && it.text,
     );
-    return { lines, apply: () => applyAction(context, action, basis) };
+    return {
+      lines,
+      apply: async () => (await applyAction(context, action, basis, undefined)).verdict,
+    };
   };
   const card = async () => (await queries.stacks(context, { names: ["shop"] }, undefined)).rows[0];
   return { context, plan, card, queries };

@@ -59,13 +59,13 @@ async function updateToNewer(context: CommandContext, selection: Selection): Pro
   const subject = selection.stack ?? selection.names.join();
   const { failed, outdated } = await findUpdates(context, selection);
   if (outdated.length === 0)
-    throw new CliError("failed", {
+    throw new CliError(failed.length > 0 ? "failed" : "usage", {
       what: "there is nothing to update",
       why:
         failed.length > 0
           ? `the images of ${nameSome(failed.map((it) => serviceName(it.service)))} could not be checked`
           : `no registry has a newer image for the tags that ${subject} uses`,
-      remedy: "to run another version, change its tag",
+      remedy: failed.length > 0 ? "try again later" : "to run another version, change its tag",
     });
   const changes = outdated.map(
     ({ images, service }): ChangeStep => ({
