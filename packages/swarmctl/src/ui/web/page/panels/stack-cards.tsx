@@ -15,9 +15,15 @@ import { ActionButton } from "./actions.tsx";
 
 const outcomeTones: Readonly<Record<string, Tone>> = { "in progress": "busy", failed: "error" };
 
-/** The stacks that need attention come first. Renders nothing without stacks. */
+/** The stacks that need attention come first, and the stopped ones last. */
+export function useStacks(): readonly StackSummary[] {
+  const rank = ({ health }: StackSummary): number => Number(health === "stopped");
+  return useRows("stacks", byHealth).toSorted((left, right) => rank(left) - rank(right));
+}
+
+/** Renders nothing without stacks. */
 export function StackCards({ limit = stackCardsMax }: { limit?: number }) {
-  const all = useRows("stacks", byHealth);
+  const all = useStacks();
   const stacks = all.slice(0, Math.min(limit, stackCardsMax));
   if (stacks.length === 0) return null;
   return (

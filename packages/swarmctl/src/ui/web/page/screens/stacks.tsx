@@ -18,7 +18,7 @@ import { Logs } from "../panels/logs.tsx";
 import { Incidents } from "../panels/problems.tsx";
 import { StackHistory } from "../panels/records.tsx";
 import { ServiceTable } from "../panels/service-table.tsx";
-import { StackFacts, StackGrid, useStackDetails } from "../panels/stack-cards.tsx";
+import { StackFacts, StackGrid, useStackDetails, useStacks } from "../panels/stack-cards.tsx";
 import { fileColumns, ListCard, routeColumns } from "./listings.tsx";
 import { NotFound } from "./not-found.tsx";
 
@@ -28,7 +28,7 @@ export function Stacks() {
   const current = useLocation();
   const filter = current.query.get("q") ?? "";
   const [wanted, setPage] = useParameter("page");
-  const all = useRows("stacks", byHealth);
+  const all = useStacks();
   const stacks = filterRows(all, filter, ({ health, name }) => `${name} ${health}`);
   const pages = Math.ceil(stacks.length / stackCardsMax);
   const page = Math.max(1, Math.min(Math.floor(Number(wanted)) || 1, pages));
