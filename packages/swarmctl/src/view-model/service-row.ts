@@ -81,6 +81,7 @@ function toRollout(
   return {
     state,
     message,
+    ...(findHoldReason(service) === "paused" && { isPausedByUser: true }),
     updated: running - outdated,
     outdated,
     startedAt: toMs(startedAt),

@@ -33,6 +33,7 @@ export interface RolloutSummary {
     | "rollback paused"
     | "rolled back";
   readonly message: string;
+  readonly isPausedByUser?: boolean;
   /** Running tasks of the current version, and of earlier ones. */
   readonly updated: number;
   readonly outdated: number;

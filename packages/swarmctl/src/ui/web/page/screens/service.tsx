@@ -188,7 +188,7 @@ function Rollout({ service: { counts, mode, name, rollout } }: { service: Servic
           <>
             <Time at={rollout.completedAt || rollout.startedAt} />
             <Badge tone={rolloutTones[rollout.state]} label={rollout.state} />
-            {rollout.state === "paused" && <ActionButton action={{ kind: "resume", name }} />}
+            {rollout.isPausedByUser && <ActionButton action={{ kind: "resume", name }} />}
           </>
         )
       }
