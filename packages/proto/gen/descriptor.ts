@@ -774,12 +774,14 @@ export const messages: Readonly<Record<string, string>> = {
 1 id string
 2 token string`,
   CreateLoginLinkRequest: `swarmkit.extension.v1.CreateLoginLinkRequest
-1 name string`,
+1 name string
+2 is_invitation bool oneof=_is_invitation`,
   CreateLoginLinkResponse: `swarmkit.extension.v1.CreateLoginLinkResponse
 1 token string
 2 name string
 3 expires_at Timestamp
-4 web_origin string`,
+4 web_origin string
+5 is_invitation bool oneof=_is_invitation`,
   CreateNetworkRequest: `docker.swarmkit.v1.CreateNetworkRequest
 1 spec NetworkSpec`,
   CreateNetworkResponse: `docker.swarmkit.v1.CreateNetworkResponse

@@ -688,7 +688,10 @@ export interface Services {
     readonly ListLoginRules: Method<"ListLoginRulesRequest", "ListLoginRulesResponse", false, false>;
     /** Removes a rule, which revokes its keys. */
     readonly RemoveLoginRule: Method<"RemoveLoginRuleRequest", "RemoveLoginRuleResponse", false, false>;
-    /** Creates a token that Login accepts once, within 10 minutes. Every valid key may call it, unless it came from a link. */
+    /**
+     * Creates a token that Login accepts once, within 10 minutes. Every valid key may call it, unless it came from a link.
+     * An invitation has other rules, see CreateLoginLinkRequest.
+     */
     readonly CreateLoginLink: Method<"CreateLoginLinkRequest", "CreateLoginLinkResponse", false, false>;
     /**
      * Registers the key of the caller's TLS connection, which must be new to the swarm. Without a token, it only describes

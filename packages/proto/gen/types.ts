@@ -1354,9 +1354,18 @@ export interface CreateJoinTokenResponse extends Message {
 export interface CreateLoginLinkRequest extends Message {
   /** Empty for the caller. Only an administrator may name another user, who must be an added user. */
   readonly name: string;
+  /**
+   * Issue the link like a key in AddUserKey: only by an administrator, only for an added user, and recorded as issued
+   * by the caller. It is valid for 24 hours, and does not depend on the caller's key, which may have come from a link.
+   * At most one of `_is_invitation` is set.
+   */
+  readonly isInvitation?: boolean | undefined;
 }
 
-/** The key that the link registers is valid for at most 12 hours, and only while the key that created the link is. */
+/**
+ * The key that the link registers is valid for at most 12 hours. Unless the link is an invitation, the key is valid
+ * only while the key that created the link is.
+ */
 export interface CreateLoginLinkResponse extends Message {
   /** A secret, safe to use in a URL. The swarm stores only its digest. */
   readonly token: string;
@@ -1365,6 +1374,11 @@ export interface CreateLoginLinkResponse extends Message {
   readonly expiresAt?: Timestamp | undefined;
   /** The address of the team's web UI, whose service not every role may read. Empty if it is disabled. */
   readonly webOrigin: string;
+  /**
+   * Unset for an ordinary link, which is all that an earlier leader creates.
+   * At most one of `_is_invitation` is set.
+   */
+  readonly isInvitation?: boolean | undefined;
 }
 
 /** Specifies the network to create. */
@@ -2537,9 +2551,12 @@ export interface IssuedAccess extends Message {
 
 /** One way into the swarm. */
 export interface IssuedItem extends Message {
-  /** "user", "key", "login rule" or "join token". In an Offboarding, also "receiver". */
+  /**
+   * "user", "key", "invitation", "login rule" or "join token". In an Offboarding, also "receiver". An invitation that
+   * has been used is a key.
+   */
   readonly kind: string;
-  /** The name of the user or rule, the user of the key, or the role of the token. */
+  /** The name of the user or rule, the user of the key or invitation, or the role of the token. */
   readonly name: string;
   readonly id: string;
   readonly createdBy: string;
@@ -5719,14 +5736,14 @@ export interface UserGrant extends Message {
 /** A key that has not been revoked. */
 export interface UserKey extends Message {
   readonly id: string;
-  /** "added", "login" or "link". */
+  /** "added", "login", "link", or "unused-link" for an invitation that nobody has used yet. */
   readonly origin: string;
   readonly createdAt?: Timestamp | undefined;
   /** Unset if the key does not expire. */
   readonly expiresAt?: Timestamp | undefined;
   readonly isExpired: boolean;
   /**
-   * The user who added the key. Unset if that was not recorded.
+   * The user who added the key or issued the invitation. Unset if that was not recorded.
    * At most one of `_created_by` is set.
    */
   readonly createdBy?: string | undefined;

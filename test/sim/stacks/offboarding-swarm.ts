@@ -28,6 +28,7 @@ import {
 import { changeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";
 import { provenanceOf } from "../../../packages/swarmd/src/core/users/issued.ts";
+import { createLink, useLink } from "../../../packages/swarmd/src/core/users/links.ts";
 import { logInWithToken } from "../../../packages/swarmd/src/core/users/login.ts";
 import { addLoginRule } from "../../../packages/swarmd/src/core/users/login-rules.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
@@ -120,6 +121,19 @@ export class Swarm extends ControlCaller {
     return this.addUser(name, by, undefined, users.addUserKey);
   }
 
+  /** Returns the link's token. */
+  invite(name: string, by?: string): string {
+    const token = newKey();
+    this.serve(createLink, { name, digest: token, isInvitation: true }, by);
+    return token;
+  }
+
+  useLink(token: string): string {
+    const keyId = newKey();
+    this.serve(useLink, { digest: token, keyId });
+    return keyId;
+  }
+
   addRule(name: string, by?: string): void {
     const grant = { role: "admin" };
     const rule = { name, kind: "people", issuer, clientId: "c", claims: { groups: name }, grant };
@@ -179,6 +193,7 @@ export class Swarm extends ControlCaller {
     const served = {
       PlanOffboarding: planOffboarding,
       OffboardUser: offboardUser,
+      RevokeUser: users.revokeUser,
       ListResources: listResources,
       RemoveResource: removeResource,
       ListClusters: listClusters,

@@ -35,7 +35,15 @@ function aTeam() {
   const guest = swarm.logIn("guest", "guests");
   swarm.addReceiver("phone", guest);
   swarm.addReceiver("team", ann);
-  const revoked = [eve, friend, guest, swarm.addKey("ann", eve)];
+  const invited = swarm.useLink(swarm.invite("ann", guest));
+  const revoked = [
+    eve,
+    friend,
+    guest,
+    invited,
+    swarm.addKey("ann", eve),
+    swarm.addKey("ann", invited),
+  ];
   return { swarm, ann, eve, revoked, kit: swarm.enableBackups("a") };
 }
 
@@ -252,6 +260,43 @@ test("nobody can remove the person that their own access depends on", async () =
     expect((await swarm.ctl("eve -y", { by })).stderr).toContain("your own access depends on eve");
     expect(swarm.who(by).kind).toBe("user");
   }
+});
+
+test.each([
+  ["user offboard", "eve -y"],
+  ["user revoke", "eve --issued"],
+])("%s ends invitations and their logins, also indirect ones", async (command, line) => {
+  const swarm = new Swarm();
+  const [eve, ann] = [swarm.addUser("eve"), swarm.addUser("ann")];
+  const first = swarm.useLink(swarm.invite("ann", eve));
+  const second = swarm.useLink(swarm.invite("ann", first));
+  const [unused, unrelated] = [swarm.invite("ann", second), swarm.invite("ann", ann)];
+  const { exitCode, stderr, stdout } = await swarm.ctl(line, { command });
+  expect([exitCode, stdout + stderr]).toEqual([
+    0,
+    expect.stringMatching(/invitation link-\w+ for ann/),
+  ]);
+  expect([first, second, ann].map((key) => swarm.who(key).kind)).toEqual([
+    "guest",
+    "guest",
+    "user",
+  ]);
+  expect(() => swarm.useLink(unused)).toThrow("has been revoked");
+  swarm.useLink(unrelated);
+});
+
+test("a kept user loses an unused invitation, and the rotations wait for an invited login", async () => {
+  const swarm = new Swarm();
+  const eve = swarm.addUser("eve");
+  swarm.serve(users.revokeUser, { name: "bob", keyId: swarm.addUser("bob", eve) });
+  const [login, unused] = [swarm.useLink(swarm.invite("bob", eve)), swarm.invite("bob", eve)];
+  const { stdout } = await swarm.ctl("eve -y --keep bob", { by: login });
+  expect(stdout).toContain("swarmctl web link --invite --user bob");
+  expect(() => swarm.useLink(unused)).toThrow("has been revoked");
+  expect(swarm.rotations).toBe(0);
+  const next = swarm.useLink(swarm.invite("bob", login));
+  swarm.serve(users.revokeUser, { name: "bob", keyId: login }, next);
+  expect([(await swarm.ctl("eve -y", { by: next })).exitCode, swarm.rotations]).toEqual([0, 1]);
 });
 
 test("more issued access than fits in a transaction is revoked", async () => {

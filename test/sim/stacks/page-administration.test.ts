@@ -13,7 +13,8 @@ import { listResources } from "../../../packages/swarmd/src/core/control/resourc
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import * as receivers from "../../../packages/swarmd/src/core/notify/receivers.ts";
 import * as removals from "../../../packages/swarmd/src/core/offboarding/offboard.ts";
-import { createLink, useLink } from "../../../packages/swarmd/src/core/users/links.ts";
+import { createLink } from "../../../packages/swarmd/src/core/users/links.ts";
+import { logOut } from "../../../packages/swarmd/src/core/users/login.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
 import { testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
 import { newKey, Swarm } from "./offboarding-swarm.ts";
@@ -22,6 +23,9 @@ const origin = "https://ops.example.test";
 const rights = { role: "deployer", stacks: ["shop"], exec: true };
 const invitation = { kind: "invite", name: "Alice", ...rights, isByLink: true } as const;
 const web = { spec: { task: { container: { env: [`SWARM_WEB_ORIGIN=${origin}`] } } } };
+
+/** The token of the latest link. */
+let token = "";
 
 /** A page whose user has the key `by`. `more` replaces handlers. */
 function open(swarm: Swarm, more: object = {}, by?: string) {
@@ -36,9 +40,10 @@ function open(swarm: Swarm, more: object = {}, by?: string) {
     AddReceiver: receivers.addReceiver,
     ListReceivers: receivers.listReceivers,
     ListResources: listResources,
-    CreateLoginLink({ name }: { name: string }, tx: never, context: never) {
-      const link = createLink({ name, digest: "token" }, tx, context);
-      return link.ok ? succeed({ ...link.value, token: "token", webOrigin: origin }) : link;
+    CreateLoginLink(request: { name: string }, tx: never, context: never) {
+      token = newKey();
+      const link = createLink({ ...request, digest: token }, tx, context);
+      return link.ok ? succeed({ ...link.value, token, webOrigin: origin }) : link;
     },
   };
   const handlers = Object.entries(served).map(([name, handler]) => [
@@ -75,20 +80,15 @@ function open(swarm: Swarm, more: object = {}, by?: string) {
   return { context, plan, run };
 }
 
-function logIn(swarm: Swarm): string {
-  const keyId = newKey();
-  swarm.serve(useLink, { digest: "token", keyId });
-  return keyId;
-}
-
+const logIn = (swarm: Swarm): string => swarm.useLink(token);
 const listUsers = (swarm: Swarm) => swarm.serve(users.listUsers, { name: "" }).users;
 
 test("an invitation gives a link with the chosen rights, and no other access", async () => {
   const swarm = new Swarm();
   const { steps, verdict } = await open(swarm).run(invitation);
-  expect(verdict.copy?.value).toMatch(/^https:\/\/ops\.example\.test\/#.*token$/);
+  expect(verdict.copy?.value).toMatch(new RegExp(`^${origin}/#.*${token}$`));
   expect(steps).toEqual([]);
-  expect(listUsers(swarm)).toMatchObject([{ name: "alice", keys: [] }]);
+  expect(listUsers(swarm)).toMatchObject([{ name: "alice", keys: [{ origin: "unused-link" }] }]);
   expect(swarm.who(logIn(swarm))).toMatchObject({ name: "alice", ...rights });
 });
 
@@ -120,13 +120,39 @@ test("an invitation that fails halfway says what exists", async () => {
   expect(swarm.who(logIn(swarm))).toMatchObject({ name: "alice" });
 });
 
-test("a login from a link can invite only with a credential, and is told so in the plan", async () => {
+test("a login from a link invites a colleague, whose link outlives that login", async () => {
   const swarm = new Swarm();
   await open(swarm).run({ ...invitation, name: "olga", role: "admin", stacks: [], exec: false });
-  const page = open(swarm, {}, logIn(swarm));
-  await expect(page.plan(invitation)).rejects.toThrow("cannot create others");
+  const olga = logIn(swarm);
+  const { planned } = await open(swarm, {}, olga).run(invitation);
+  expect(JSON.stringify(planned)).toContain("within 24 hours");
+  swarm.serve(logOut, {}, olga);
+  expect(swarm.who(logIn(swarm))).toMatchObject({ name: "alice", ...rights });
+});
+
+test("with an earlier manager, the plan says what an ordinary link can do", async () => {
+  const swarm = new Swarm();
+  const more = {
+    ListNodes: () => ({ nodes: [{ role: "MANAGER", description: { hostname: "old" } }] }),
+  };
+  const admin = { ...invitation, name: "olga", role: "admin", stacks: [], exec: false };
+  const { planned } = await open(swarm, more, swarm.addUser("eve")).run(admin);
+  expect(JSON.stringify(planned)).toMatch(/invitations: old.*ends with your own key/);
+  expect(JSON.stringify(planned)).toContain("within 10 minutes");
+  const page = open(swarm, more, logIn(swarm));
+  await expect(page.plan(invitation)).rejects.toThrow("you have logged in with a link");
   const { verdict } = await page.run({ ...invitation, isByLink: false });
   expect(verdict.copy?.label).toBe("Credential");
+});
+
+test("a leader that ignores the invitation is reported with the link", async () => {
+  const expiresAt = { seconds: testEpoch / 1000 + 600 };
+  const CreateLoginLink = () => ({ name: "alice", token: "t", webOrigin: origin, expiresAt });
+  const { steps, verdict } = await open(new Swarm(), { CreateLoginLink }).run(invitation);
+  expect(verdict.text).toContain("10 minutes");
+  expect(stepsOf(steps, "warning")).toMatchObject([
+    { text: expect.stringContaining("ordinary link") },
+  ]);
 });
 
 test("a change of role keeps the rights that the page does not show", async () => {

@@ -67,6 +67,7 @@ export const loginRuleRecords: RecordKind<LoginRuleRecord> = defineRecordKind<Lo
 /**
  * Keyed by the key's ID: the SHA-256 digest of its SubjectPublicKeyInfo, in lowercase hexadecimal. A login link that has
  * not been used is stored as a key too, under `link-` and the digest of its token, which no client's key can have as its ID.
+ * An invitation and its login have a provenance instead of a parent.
  */
 export interface KeyRecord extends Provenance {
   /** The name under which the key's requests are audited. */
@@ -86,7 +87,7 @@ export interface KeyRecord extends Provenance {
   readonly origin?: string;
   /** The key that created the link. This key is valid only while that one is. */
   readonly parentKeyId?: string;
-  /** Identifies the ID token that was exchanged for the key, if the token had an ID. */
+  /** Identifies the invitation or ID token that was exchanged for the key, if the token had an ID. */
   readonly tokenId?: string;
 }
 

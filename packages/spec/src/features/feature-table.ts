@@ -1,7 +1,7 @@
 // Any manager can become the leader, so a feature needs every manager to support it. The checks of first use, promotion
 // and downgrade, the swarm's problems and the manual all read this table.
 import type { Network, ServiceSpec } from "@swarmkit/proto/types";
-import { loginRuleRecords } from "../access/records.ts";
+import { keyRecords, loginRuleRecords } from "../access/records.ts";
 import { isLanNetwork } from "../addresses/lan-networks.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isIsolated } from "../gateway/isolation.ts";
@@ -37,7 +37,7 @@ export interface FeatureRow {
   /** For the opposite order. A manager can always join, so that a swarm can move back to Docker. */
   readonly promotion: Verdict;
   /** Names the uses other than policies, which name their feature themselves. */
-  readonly findUses?: FindUses;
+  readonly findUses?: (state: SwarmState, nowMs: number) => readonly string[];
   /** How to turn the feature off, if not even a worker may be downgraded while it is in use. */
   readonly beforeDowngrade?: string;
 }
@@ -293,10 +293,23 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     promotion: "warn",
     findUses: (state) => (listLoans(state).length > 0 ? ["the swarm"] : []),
   },
+  invitations: {
+    title: "invitations",
+    since: "0.6.0",
+    consequence: "they stay valid until they expire, even if their issuer is removed",
+    firstUse: "refuse",
+    promotion: "warn",
+    findUses: (state, nowMs) =>
+      [...listRecords(state, keyRecords).values()].some(
+        ({ createdBy, expiresAt, origin }) => createdBy && origin !== "added" && expiresAt > nowMs,
+      )
+        ? ["the swarm"]
+        : [],
+  },
 };
 
-/** Names the objects that use the feature. Empty if it is not in use. */
-export function findUses(state: SwarmState, feature: LeaderFeature): readonly string[] {
+/** Names the objects that use the feature. Empty if it is not in use. Without `nowMs`, expired uses count too. */
+export function findUses(state: SwarmState, feature: LeaderFeature, nowMs = 0): readonly string[] {
   const sets = (policies: readonly Policy[], spec: Labeled): boolean => {
     const own = policies.filter(({ leaderFeature }) => leaderFeature === feature);
     return findNewPolicies(own, spec, undefined).length > 0;
@@ -308,7 +321,7 @@ export function findUses(state: SwarmState, feature: LeaderFeature): readonly st
     ...state
       .find("node", { by: "all" })
       .flatMap((node) => (sets(policyTables.node, node.spec) ? `node ${nodeName(node)}` : [])),
-    ...(featureTable[feature].findUses?.(state) ?? []),
+    ...(featureTable[feature].findUses?.(state, nowMs) ?? []),
   ];
 }
 

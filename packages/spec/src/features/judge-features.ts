@@ -69,8 +69,12 @@ export function judgePromotion(state: SwarmState, node: Node): readonly Finding[
 }
 
 /** Continues a sentence about a node or a release that lacks the feature. Undefined if the feature is not in use. */
-export function describeGap(state: SwarmState, feature: LeaderFeature): string | undefined {
-  const uses = findUses(state, feature);
+export function describeGap(
+  state: SwarmState,
+  feature: LeaderFeature,
+  nowMs = 0,
+): string | undefined {
+  const uses = findUses(state, feature, nowMs);
   if (uses.length === 0) return undefined;
   const { consequence, title } = featureTable[feature];
   return `does not support ${title} (used by ${nameSome(uses)}), with the risk that ${consequence}`;

@@ -36,6 +36,7 @@ export const leaderFeatures = [
   "clusters",
   "stopped-services",
   "loans",
+  "invitations",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -324,11 +324,12 @@ export function detectCertificates(facts: SwarmFacts): Verdicts<"gateway-certifi
 
 export function detectUnawareManagers({
   nodes,
+  nowMs,
   state,
 }: SwarmFacts): Verdicts<"manager-lacks-feature"> {
   return leaderFeatures.flatMap((feature) => {
     const unaware = findUnawareManagers(nodes, feature);
-    const gap = unaware.length > 0 && describeGap(state, feature);
+    const gap = unaware.length > 0 && describeGap(state, feature, nowMs);
     if (!gap) return [];
     const title = `Not every manager supports ${featureTable[feature].title}`;
     const reasons = unaware.map((name) => ({

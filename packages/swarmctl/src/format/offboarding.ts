@@ -34,9 +34,12 @@ export function listChores({ advice, name, steps }: Offboarding): readonly Chore
   ];
 }
 
-export function describeIssued({ createdBy, id, kind, name }: IssuedItem): string {
-  const hasId = kind === "key" || kind === "join token";
-  return `${kind} ${hasId ? `${shortenId(id)} for ${name}` : name} (created by ${createdBy})`;
+export function describeIssued(item: IssuedItem): string {
+  return `${item.kind} ${nameIssued(item)} (created by ${item.createdBy})`;
+}
+
+export function nameIssued({ id, kind, name }: IssuedItem): string {
+  return ["key", "invitation", "join token"].includes(kind) ? `${shortenId(id)} for ${name}` : name;
 }
 
 export function formatOffboardingPlan(plan: Offboarding): string {

@@ -21,7 +21,7 @@ export const userRevoke: AnyCommand = defineCommand<{
   flags: {
     key: textFlag("id", "revoke only this key, from 'user ls --keys'"),
     issued: toggle(
-      "also revoke the users, keys, login rules and join tokens that the user has issued",
+      "also revoke the users, keys, invitations, login rules and join tokens that the user has issued",
     ),
   },
   async run(context, { flags, names }) {

@@ -1,26 +1,41 @@
 import { webName } from "@swarmkit/spec/access";
 import { CliError } from "../../base/errors.ts";
-import { textFlag } from "../../cli/flags/flag-records.ts";
+import { textFlag, toggle } from "../../cli/flags/flag-records.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { linkPrefix } from "../../view-model/logins.ts";
 
-export const webLink: AnyCommand = defineCommand<{ readonly user: string }>({
+export const webLink: AnyCommand = defineCommand<{
+  readonly user: string;
+  readonly invite: boolean;
+}>({
   summary: "Print a single-use link that logs in to the team's web UI",
-  flags: { user: textFlag("name", "user to log in as (default: you)") },
-  async run(context, { flags: { user = "" } }) {
-    const link = await context.client.call("CreateLoginLink", { name: user });
-    const { expiresAt, name, token, webOrigin } = link;
+  flags: {
+    user: textFlag("name", "user to log in as (default: you)"),
+    invite: toggle(
+      "make the link valid for 24 hours, and independent of your own key (admins only)",
+    ),
+  },
+  async run(context, { flags: { invite, user = "" } }) {
+    const request = { name: user, ...(invite && { isInvitation: true }) };
+    const link = await context.client.call("CreateLoginLink", request);
+    const { expiresAt, isInvitation, name, token, webOrigin } = link;
     if (webOrigin === "") throw webDisabled("cannot create a login link");
     const value = `${webOrigin}/${linkPrefix}${token}`;
-    const expiry = formatRelative(toMs(expiresAt), context.now());
+    // Spans are rounded down, which would show 24 hours as 23.
+    const expiry = formatRelative(toMs(expiresAt) + (isInvitation ? 30_000 : 0), context.now());
     const text = `The link logs in once, as ${name}, and expires ${expiry}. Keep it private.`;
     context.report(
       { kind: "verdict", tone: "ok", text, copy: { label: "Login link", value } },
       { write: `${value}\n` },
     );
     context.report([], { tell: `${text}\n` });
+    if (invite && !isInvitation)
+      context.report({
+        kind: "warning",
+        text: "the leader's release has no invitations, so this is an ordinary link, which ends with the key that created it",
+      });
     await warnIfUnreachable(context);
   },
 });

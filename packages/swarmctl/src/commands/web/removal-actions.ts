@@ -2,7 +2,7 @@
 import type { Offboarding } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
-import { listChores } from "../../format/offboarding.ts";
+import { listChores, nameIssued } from "../../format/offboarding.ts";
 import { shortenId } from "../../format/table.ts";
 import { identifyUser } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -56,9 +56,8 @@ function describeRemoval(plan: Offboarding): readonly Step[] {
   const { itemCount, items, name, steps } = plan;
   const issued = items.flatMap(({ isKept, item }): Step | [] => {
     if (item === undefined) return [];
-    const { createdBy, id, isInUse, kind: type } = item;
-    const hasId = type === "key" || type === "join token";
-    const label = hasId ? `${shortenId(id)} for ${item.name}` : item.name;
+    const { createdBy, isInUse, kind: type } = item;
+    const label = nameIssued(item);
     const remark = `created by ${createdBy}`;
     if (!isKept) return { kind: "change", effect: "remove", type, name: label, remark };
     const why = isInUse ? ", because your access depends on it" : "";

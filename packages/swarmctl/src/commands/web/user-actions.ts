@@ -1,6 +1,7 @@
 // The page's actions that give a person access, or change it.
 import type { User, UserGrant } from "@swarmkit/proto/types";
 import { findNameFault, findWebOrigin, webName } from "@swarmkit/spec/access";
+import { judgeFirstUse } from "@swarmkit/spec/features";
 import { CliError } from "../../base/errors.ts";
 import { changeGrant, readGrantFlags, throwFault } from "../../cli/flags/grant-flags.ts";
 import { toCliError } from "../../client/report-error.ts";
@@ -84,24 +85,25 @@ async function planLink(
   const what = `cannot create a login link for ${user}`;
   const { services } = await context.client.call("ListServices", { filters: { names: [webName] } });
   if (!services.some(({ spec }) => findWebOrigin(spec))) throw webDisabled(what);
-  const caller = await identifyUser(context);
-  if (caller?.keys[0]?.origin === "link")
+  const { nodes } = await context.client.call("ListNodes", {});
+  const [gap] = judgeFirstUse(nodes, "invitations");
+  const caller = gap && (await identifyUser(context));
+  if (gap && caller?.keys[0]?.origin === "link")
     throw new CliError("auth", {
       what,
-      why: "you have logged in with a link, and such a login cannot create others",
+      why: `you have logged in with a link, and ${gap.reason}`,
       remedy:
-        "open this page with your own key through 'swarmctl web', log in with single sign-on, or invite the person with a credential",
+        "upgrade them, log in with your own key or single sign-on, or invite the person with a credential",
     });
   await warnIfUnreachable(context);
-  if (caller)
-    context.report({
-      kind: "info",
-      text: "the link and its login end when your own key or login does",
-    });
+  if (gap) {
+    const ends = caller ? ", and it ends with your own key or login" : "";
+    context.report({ kind: "warning", text: `${gap.reason}, so the link is short-lived${ends}` });
+  }
   return toSteps(
     context,
-    { command: webLink, name: "web link", subject: [], flags: { user } },
-    `You get a link to send to ${user}. It works once, within 10 minutes, and its login lasts for up to 12 hours`,
+    { command: webLink, name: "web link", subject: [], flags: { user, invite: !gap } },
+    `You get a link to send to ${user}. It works once, within ${gap ? "10 minutes" : "24 hours"}, and its login lasts for up to 12 hours`,
   );
 }
 

@@ -54,9 +54,10 @@ export const adminHandlers: Handlers<keyof AdminQueries> = {
     const plan = await planOffboarding(context, { name, keep: [], wasAdmin: false });
     const all = plan.items.flatMap(({ isKept, item }) => (item && !isKept ? item : []));
     const users = all.flatMap((item) => (item.kind === "user" ? item.name : []));
-    // A user is kept with its keys, and the join tokens are rotated in any case.
+    // A user is kept with its keys, and tokens and invitations are revoked in any case.
     const issued = all
-      .filter((it) => it.kind !== "join token" && !(it.kind === "key" && users.includes(it.name)))
+      .filter(({ kind }) => kind !== "join token" && kind !== "invitation")
+      .filter(({ kind, name }) => kind !== "key" || !users.includes(name))
       .map((it) => ({ keep: it.kind === "key" ? it.id : it.name, text: describeIssued(it) }));
     return { issued, chores: listChores(plan) };
   },

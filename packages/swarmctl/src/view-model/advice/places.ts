@@ -100,7 +100,7 @@ export const places: Readonly<Record<string, Place>> = {
   "user update": button("swarm", "Change role", "users", "--role"),
   "volume ls": view("the list of volumes", "volumes", "--local", "--old"),
   "volume revert": button("swarm", "Put back", data, "--node", "--to"),
-  "web link": button("swarm", "Create link", "users", "--user"),
+  "web link": button("swarm", "Login link", "users", "--user", "--invite"),
 };
 
 /** The messages in which a command does more than its place. */

@@ -1,7 +1,8 @@
 import { getCodec } from "@swarmkit/proto";
+import { noGrantFields, userRecords } from "@swarmkit/spec/access";
 import { readFindings } from "@swarmkit/spec/admission";
 import { homeRecords } from "@swarmkit/spec/directories";
-import { featureTable, judgePromotion } from "@swarmkit/spec/features";
+import { describeGap, featureTable, judgePromotion } from "@swarmkit/spec/features";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { leaderFeatures } from "@swarmkit/spec/policies";
@@ -13,10 +14,12 @@ import { ControlCaller } from "../../testing/control-caller.ts";
 import { pinBackup } from "../backups/pins.ts";
 import { recordImage } from "../images/pushed-images.ts";
 import { succeed } from "../lib/outcome.ts";
+import { localPrincipal } from "../model/principal.ts";
 import { createNodeGroup } from "../node-groups/requests.ts";
 import { addReceiver } from "../notify/receivers.ts";
 import { newGroup } from "../records/node-groups.ts";
 import { putRecord } from "../records/records.ts";
+import { createLink } from "../users/links.ts";
 import { addLoginRule } from "../users/login-rules.ts";
 import { addUser } from "../users/users.ts";
 import { issueJoinToken } from "./expiring-tokens.ts";
@@ -94,6 +97,14 @@ function lend(api) {
   return api.call("CreateResource", {
     kind,
     annotations: claimRecords.write(claimKey(claim), claim),
+  });
+}
+
+function invite(api) {
+  const context = { principal: localPrincipal, wallNow: 1 };
+  return api.write((tx) => {
+    putRecord(tx, userRecords, "ann", { ...noGrantFields, id: "u", createdAt: 0 });
+    return createLink({ name: "ann", digest: "d", isInvitation: true }, tx, context);
   });
 }
 
@@ -185,6 +196,7 @@ const uses = {
   "safe-defaults": [swarm(label("defaults", "safe")), "the swarm"],
   clusters: [service(label("cluster", "ring")), "service db"],
   loans: [lend, "the swarm"],
+  invitations: [invite, "the swarm"],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 
@@ -232,7 +244,11 @@ test.each(leaderFeatures)("%s is judged by its row in both orders", (feature) =>
 test.each(leaderFeatures)("%s needs no other feature, in either order", (feature) => {
   const [use] = uses[feature];
   // Options cannot be used without the feature that they belong to.
-  const implied = { "login-clients": "users", "receiver-options": "notifications" }[feature];
+  const implied = {
+    invitations: "users",
+    "login-clients": "users",
+    "receiver-options": "notifications",
+  }[feature];
   for (const missing of leaderFeatures.filter((it) => it !== feature && it !== implied)) {
     for (const steps of [
       [use, promote],
@@ -263,4 +279,11 @@ test.each([
       missing === feature ? [{ code: "unsupported-feature", subject: feature }] : [],
     );
   }
+});
+
+test("an expired invitation needs no manager's support", () => {
+  const api = aSwarm("invitations", false);
+  invite(api);
+  const gaps = [0, 1].map((ms) => describeGap(api.store.view(), "invitations", 86_400_000 + ms));
+  expect(gaps).toEqual([expect.any(String), undefined]);
 });

@@ -189,7 +189,7 @@ function revokeSome(tx: WriteTransaction, person: Person, wallNow: Millis): void
 
 /** The keys of a user or a rule are invalid without it. */
 function revokeItem(tx: WriteTransaction, { id, kind, name }: Issued, wallNow: Millis): void {
-  if (kind === "key") revokeKey(tx, id, wallNow);
+  if (kind === "key" || kind === "invitation") revokeKey(tx, id, wallNow);
   else if (kind === "user") removeRecord(tx, userRecords, name);
   else if (kind === "join token") revokeJoinToken({ id }, tx);
   else if (kind === "receiver") removeReceiver({ name }, tx);

@@ -189,8 +189,10 @@ function addKept(
   wanted: readonly string[],
   all: readonly Issued[],
 ): Outcome<OffboardingRecord> {
+  // The person knows these tokens, and could use them at any time.
   const isNamed = ({ id, kind, name }: Issued, text: string): boolean =>
     kind !== "join token" &&
+    kind !== "invitation" &&
     (name.toLowerCase() === text.toLowerCase() ||
       (kind === "key" && text.length >= idPrefixLengthMin && id.startsWith(text)));
   const unknown = wanted.find((text) => !all.some((it) => isNamed(it, text)));

@@ -147,7 +147,9 @@ function replaceKeys(view: ReadView, person: Person): readonly OffboardingStep[]
   if (keys.length === 0) return [];
   const commands = [...Map.groupBy(keys.slice(0, shownKeysMax), ({ name }) => name)].flatMap(
     ([name, own]) => [
-      `(umask 077; swarmctl user add-key ${name}${formatLifetime(view, own)} > ${name}.credential)`,
+      own.every(({ id }) => findRecord(view, keyRecords, id)?.origin === "link")
+        ? `swarmctl web link --invite --user ${name}`
+        : `(umask 077; swarmctl user add-key ${name}${formatLifetime(view, own)} > ${name}.credential)`,
       ...own.map(({ id }) => `swarmctl user revoke ${name} --key ${id.slice(0, shownIdLength)}`),
     ],
   );

@@ -8,13 +8,13 @@ import type { Principal } from "../model/principal.ts";
 import { joinTokenRecords, joinTokenState } from "../records/join-tokens.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
-import { identityOf, isShortLived, isValid, listKeys, type UserContext } from "./keys.ts";
+import { identityOf, isIssued, isValid, listKeys, type UserContext } from "./keys.ts";
 
 export interface Issued extends IssuedItem, Required<Provenance> {
   readonly isValid: boolean;
 }
 
-/** What is issued through a login link is attributed to the link's creator. */
+/** What is issued through an ordinary link is attributed to the link's creator. */
 export function provenanceOf(view: ReadView, principal: Principal): Required<Provenance> {
   const ownId = principal.kind === "user" ? principal.keyId : "";
   const keyId = findRecord(view, keyRecords, ownId)?.parentKeyId || ownId;
@@ -35,14 +35,14 @@ export function listIssued(view: ReadView, context: UserContext): readonly Issue
     const isInUse = kind === "user" ? callers.includes(name) : id === caller.createdWith;
     return { kind, name, id, createdBy, createdWith, isInUse, isValid: true };
   };
-  const addedKeys = listKeys(view).filter(([, key]) => !isShortLived(key));
+  const keys = listKeys(view).filter(([, key]) => isIssued(key));
   return [
     ...[...listRecords(view, userRecords)].map(([name, it]) => toItem("user", name, it.id, it)),
     ...[...listRecords(view, loginRuleRecords)].map(([name, it]) =>
       toItem("login rule", name, it.id, it),
     ),
-    ...addedKeys.map(([id, key]) => ({
-      ...toItem("key", key.user, id, key),
+    ...keys.map(([id, key]) => ({
+      ...toItem(key.origin === "unused-link" ? "invitation" : "key", key.user, id, key),
       isValid: isValid(view, id, context.wallNow),
     })),
     ...[...listRecords(view, joinTokenRecords)].map(([id, token]) => ({

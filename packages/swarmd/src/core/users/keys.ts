@@ -36,8 +36,11 @@ const recordsPerUserMax = 1000;
 const recordsMax = 30_000;
 /** Longer than any token is accepted, because the record is what prevents a replay. */
 const shortLivedRetentionMs = 2 * hourMs;
-/** Until then, a client is told that its key has expired or been revoked, rather than that it is unknown. */
-const addedRetentionMs = 30 * 24 * hourMs;
+/**
+ * Until then, a client is told that its key has expired or been revoked, rather than that it is unknown, and what was
+ * issued with the key can be traced.
+ */
+const issuedRetentionMs = 30 * 24 * hourMs;
 
 /** Every write lists all keys, and parsing thousands of records each time would delay the leader's heartbeats. */
 const toEntry = cacheByIdentity(
@@ -46,6 +49,11 @@ const toEntry = cacheByIdentity(
 
 export function isShortLived({ origin = "added" }: KeyRecord): boolean {
   return origin !== "added";
+}
+
+/** Whether an administrator has issued the key: an added key, an invitation, or an invitation's login. */
+export function isIssued(key: KeyRecord): boolean {
+  return !isShortLived(key) || Boolean(key.createdBy);
 }
 
 export function isValid(view: ReadView, keyId: string, wallNow: Millis): boolean {
@@ -81,7 +89,7 @@ export function sweepKeys(tx: WriteTransaction, wallNow: Millis): Keys {
   const isObsolete = (key: KeyRecord): boolean =>
     key.expiresAt === 0
       ? !userIds.has(key.holderId)
-      : key.expiresAt + (isShortLived(key) ? shortLivedRetentionMs : addedRetentionMs) <= wallNow;
+      : key.expiresAt + (isIssued(key) ? issuedRetentionMs : shortLivedRetentionMs) <= wallNow;
   const keys = listKeys(tx);
   const swept = new Set(keys.filter(([, key]) => isObsolete(key)).slice(0, sweptKeysMax));
   for (const [id] of swept) removeRecord(tx, keyRecords, id);

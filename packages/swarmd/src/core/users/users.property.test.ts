@@ -12,6 +12,7 @@ import { toTimestamp } from "../lib/time.ts";
 import { localPrincipal, type Principal } from "../model/principal.ts";
 import { listRecords } from "../records/records.ts";
 import type { WriteTransaction } from "../store/types.ts";
+import { listIssued, traceIssued } from "./issued.ts";
 import type { UserContext } from "./keys.ts";
 import { createLink, useLink } from "./links.ts";
 import { logInWithToken, logOut } from "./login.ts";
@@ -82,6 +83,8 @@ interface Key {
   readonly kind: "added" | "login" | "link" | "token";
   readonly until: number;
   readonly parent?: Key | undefined;
+  /** The key to which an added key, an invitation or its login is attributed. */
+  readonly issuer?: Key | "root";
   isGone?: boolean;
 }
 
@@ -89,13 +92,22 @@ const anyStep = fc.record({
   kind: fc.constantFrom(
     ...(
       "add add add-key update revoke revoke-key rule rule rule-update rule-rm login login login link link link " +
-      "use use use logout wait wait"
+      "invite invite invite use use use use logout wait wait"
     ).split(" "),
   ),
   name: fc.constantFrom("a", "A", "b"),
   role: fc.constantFrom("viewer", "admin"),
   group: fc.constantFrom("x", "x", "y"),
-  span: fc.constantFrom(0, 1, 10 * minute - 1, 10 * minute, 3 * hour, 12 * hour, 1000 * hour),
+  span: fc.constantFrom(
+    0,
+    1,
+    10 * minute - 1,
+    10 * minute,
+    3 * hour,
+    12 * hour,
+    24 * hour,
+    1000 * hour,
+  ),
   pick: fc.nat(),
   isOwn: fc.boolean(),
 });
@@ -119,7 +131,11 @@ class Model {
   apply(step: Step): readonly [Outcome<unknown>, boolean] | undefined {
     if (step.kind === "wait") this.world.now += step.span;
     return (
-      this.#changeUser(step) ?? this.#changeRule(step) ?? this.#logIn(step) ?? this.#link(step)
+      this.#changeUser(step) ??
+      this.#changeRule(step) ??
+      this.#logIn(step) ??
+      this.#invite(step) ??
+      this.#link(step)
     );
   }
 
@@ -136,6 +152,7 @@ class Model {
           owner,
           holder,
           kind: "added",
+          issuer: "root",
           until: world.now + (span || Infinity),
         });
       const expiresAt = span === 0 ? undefined : toTimestamp(world.now + span);
@@ -194,6 +211,22 @@ class Model {
     return [world.logIn(id, owner, group), holder !== undefined];
   }
 
+  #invite({ isOwn, kind, name, pick }: Step): ReturnType<Model["apply"]> {
+    const { keys, users, world } = this;
+    if (kind !== "invite") return undefined;
+    const creators = keys.filter((key) => key.kind !== "token" && this.isLive(key));
+    const creator = creators[pick % (creators.length + 1)];
+    const [id, owner] = [world.newKey(), isOwn ? (creator?.owner ?? "") : name.toLowerCase()];
+    // Exactly when AddUserKey succeeds.
+    const holder = (creator === undefined || creator.holder.role === "admin") && users.get(owner);
+    const issuer = creator?.parent ?? creator ?? "root";
+    if (holder)
+      keys.push({ id, owner, holder, kind: "token", until: world.now + 24 * hour, issuer });
+    const request = { name: isOwn ? "" : name, digest: id, isInvitation: true };
+    const principal = creator && world.principalOf(creator.id);
+    return [world.run(createLink, request, principal), Boolean(holder)];
+  }
+
   #link({ isOwn, kind, name, pick }: Step): ReturnType<Model["apply"]> {
     const { keys, users, world } = this;
     const id = world.newKey();
@@ -239,9 +272,24 @@ class Model {
           user.keys.flatMap((key) => (key.isExpired ? [] : key.id)),
         )
       : [];
-    expect(listedIds.sort()).toEqual(
-      keys.flatMap((key) => (this.isLive(key) ? key.id : [])).sort(),
-    );
+    const live = this.keys.filter((key) => this.isLive(key));
+    const toIds = (some: readonly Key[]): readonly string[] =>
+      some.map(({ id, kind }) => (kind === "token" ? `link-${id}` : id)).sort();
+    expect(listedIds.sort()).toEqual(toIds(live.filter((it) => it.kind !== "token" || it.issuer)));
+    // Root has added every user and rule, so only keys lead from a person to what they have issued.
+    const isFrom = ({ issuer }: Key, owner: string): boolean =>
+      typeof issuer === "object" && (issuer.owner === owner || isFrom(issuer, owner));
+    const all = listIssued(world.control.store.view(), world.contextOf());
+    for (const name of new Set(all.map(({ createdBy }) => createdBy)).difference(
+      new Set(["root"]),
+    )) {
+      const traced = traceIssued(all, name, "").items.map(({ id }) => id);
+      expect(traced.sort()).toEqual(
+        toIds(live.filter((it) => isFrom(it, name.split("#")[0] ?? ""))),
+      );
+    }
+    const issued = all.filter(({ isValid, kind }) => isValid && /key|invitation/.test(kind));
+    expect(issued.map(({ id }) => id).sort()).toEqual(toIds(live.filter((it) => it.issuer)));
   }
 }
 
@@ -274,7 +322,7 @@ test("exactly the keys that the model expects are valid, with its roles", async 
     }),
     { seed: 20_261_231, numRuns: 400 },
   );
-  expect(succeeded.size).toBe(12);
+  expect(succeeded.size).toBe(13);
 });
 
 test("many logins stay within the limits, are revoked in one transaction, and are swept by later writes", () => {
@@ -336,6 +384,10 @@ test("a manager without the feature prevents new access, but not a revocation", 
     description: { hostname: "old" },
   });
   world.control.add("node", old);
+  expect(world.run(createLink, { name: "a", digest: "d", isInvitation: true })).toMatchObject({
+    code: "failed-precondition",
+    message: expect.stringContaining("invitations: old"),
+  });
   for (const outcome of [add("b"), world.run(addLoginRule, world.rule("a", "viewer", "x"))])
     expect(outcome).toMatchObject({
       code: "failed-precondition",
@@ -354,4 +406,27 @@ test("a link for another user ends when its creator is no longer an administrato
   expect(world.principalOf(child).kind).toBe("user");
   world.run(updateUser, { name: "creator", grant: grantOf("viewer"), version: 0 });
   expect(world.principalOf(child).kind).toBe("guest");
+});
+
+test("a chain of invitations is traced after its logins have expired, and a used one is still revoked by its ID", () => {
+  const world = new World();
+  const [eve, ann, ben] = [world.newKey(), world.newKey(), world.newKey()];
+  for (const name of ["eve", "ann", "ben"])
+    world.run(addUser, {
+      name,
+      grant: grantOf("admin"),
+      keyId: name === "eve" ? eve : world.newKey(),
+    });
+  const invite = (name: string, by: string) =>
+    world.run(createLink, { name, digest: name, isInvitation: true }, world.principalOf(by));
+  invite("ann", eve);
+  world.run(useLink, { digest: "ann", keyId: ann });
+  invite("ben", ann);
+  world.now += 24 * hour - 1;
+  expect(world.run(revokeUser, { name: "eve", keyId: "" })).toMatchObject({
+    value: { issued: { items: [{ kind: "invitation", id: "link-ben", createdBy: "ann" }] } },
+  });
+  expect(world.run(useLink, { digest: "ben", keyId: ben }).ok).toBe(true);
+  expect(world.run(revokeUser, { name: "ben", keyId: "link-ben" }).ok).toBe(true);
+  expect(world.principalOf(ben).kind).toBe("guest");
 });

@@ -18,6 +18,7 @@ import {
   type Grant,
   type GrantFields,
   type GrantHolder,
+  type KeyRecord,
   noGrantFields,
   readGrant,
   rootAuthor,
@@ -43,6 +44,7 @@ import {
   describeKey,
   describeOwner,
   identityOf,
+  isIssued,
   isNamedAfter,
   isShortLived,
   isValid,
@@ -155,8 +157,11 @@ export function revokeUser(
   const found = resolveName(tx, request, context);
   if (!found.ok) return found;
   const name = found.value;
+  // An invitation can have become a login since the caller listed it.
+  const isMeant = (id: string, { origin, tokenId = "" }: KeyRecord): boolean =>
+    id.startsWith(request.keyId) || (origin === "link" && tokenId.startsWith(request.keyId));
   const known = all.filter(
-    ([id, key]) => identityOf(key.user) === identityOf(name) && id.startsWith(request.keyId),
+    ([id, key]) => identityOf(key.user) === identityOf(name) && isMeant(id, key),
   );
   const keys = known.filter(([id]) => isValid(tx, id, wallNow));
   const holders = known.flatMap(([, key]) => [...findHolders(tx, key).values()]);
@@ -260,7 +265,8 @@ function findUsers(view: ReadView, only: string, wallNow: Millis): readonly User
     if (isWanted(name)) users.set(`${name} `, describeUser(view, name, holder, []));
   for (const [id, key] of listKeys(view)) {
     const { user: name } = key;
-    if (!isWanted(name) || key.isRevoked || key.origin === "unused-link") continue;
+    if (!isWanted(name) || key.isRevoked) continue;
+    if (key.origin === "unused-link" && !isIssued(key)) continue;
     if (isShortLived(key) && !isValid(view, id, wallNow)) continue;
     for (const [rule, holder] of findHolders(view, key)) {
       const grant = readGrant(holder);

@@ -112,9 +112,10 @@ export class UserApi {
     return this.write(run, request, call);
   }
 
-  async createLink({ name }: CreateLoginLinkRequest, call: Call): Promise<CreateLoginLinkResponse> {
+  async createLink(request: CreateLoginLinkRequest, call: Call): Promise<CreateLoginLinkResponse> {
     const token = randomBytes(32).toString("base64url");
-    return { ...(await this.write(createLink, { name, digest: digest(token) }, call)), token };
+    const link = await this.write(createLink, { ...request, digest: digest(token) }, call);
+    return { ...link, token };
   }
 
   async login(request: LoginRequest, call: Call): Promise<LoginResponse> {

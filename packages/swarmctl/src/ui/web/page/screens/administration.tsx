@@ -19,6 +19,11 @@ import { useQuery } from "../data/query.ts";
 import { href, searchHref, useParameter } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
 
+const origins: Readonly<Record<string, string>> = {
+  login: "from a login",
+  link: "from a link",
+  "unused-link": "unused invitation, created",
+};
 const usersShownMax = 100;
 const finishedShownMax = 5;
 /** The managers read their logs for each search. */
@@ -110,8 +115,7 @@ function Account({ filter, ...account }: AccountSummary & { filter: string }) {
           {keys.map(({ createdAt, createdBy, expiry, id, origin }) => (
             <div className="row spread" key={id}>
               <p className="muted">
-                <code>{shortenId(id)}</code> {origin === "added" ? origin : `from a ${origin}`}{" "}
-                <Time at={createdAt} />
+                <code>{shortenId(id)}</code> {origins[origin] ?? origin} <Time at={createdAt} />
                 {createdBy && ` by ${createdBy}`} · {describeExpiry(expiry)}
               </p>
               <ActionButton
