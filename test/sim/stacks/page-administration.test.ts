@@ -1,5 +1,6 @@
 // The page's actions on people and receivers, against the leader's own handlers.
 import { expect, test } from "vitest";
+import { statusRecords } from "../../../packages/spec/src/backups/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { withCommands } from "../../../packages/swarmctl/src/commands/with-session.ts";
 import type { CommandContext } from "../../../packages/swarmctl/src/operations/command/context.ts";
@@ -13,6 +14,7 @@ import { listResources } from "../../../packages/swarmd/src/core/control/resourc
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import * as receivers from "../../../packages/swarmd/src/core/notify/receivers.ts";
 import * as removals from "../../../packages/swarmd/src/core/offboarding/offboard.ts";
+import { changeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { createLink } from "../../../packages/swarmd/src/core/users/links.ts";
 import { logOut } from "../../../packages/swarmd/src/core/users/login.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
@@ -39,6 +41,7 @@ function open(swarm: Swarm, more: object = {}, by?: string) {
     OffboardUser: removals.offboardUser,
     AddReceiver: receivers.addReceiver,
     ListReceivers: receivers.listReceivers,
+    RemoveReceiver: receivers.removeReceiver,
     ListResources: listResources,
     CreateLoginLink(request: { name: string }, tx: never, context: never) {
       token = newKey();
@@ -230,4 +233,35 @@ test("the setup tells missing, failing, done and unreadable steps apart", async 
     "unknown",
     "failing",
   ]);
+});
+
+test("the setup follows the state of enabled backups", async () => {
+  const swarm = new Swarm();
+  swarm.enableBackups("a");
+  const read = async (status: object) => {
+    swarm.change((tx) =>
+      changeRecord(tx, statusRecords, "@swarm", { schedule: "@daily", ...status }),
+    );
+    const { context } = open(swarm, { ListServices: () => ({}), ListTasks: () => ({}) });
+    return (await adminHandlers.setup({ ...context, nowMs: testEpoch }, {}, undefined)).backups;
+  };
+  const starting = { state: "unfinished", detail: "The first backups have not finished yet." };
+  expect([await read({ schedule: "" }), await read({})]).toEqual([starting, starting]);
+  expect(await read({ backupId: "b" })).toMatchObject({ state: "done" });
+  const failing = { state: "failing", detail: "Check the backups of the swarm (failed)." };
+  expect(await read({ error: "disk full" })).toEqual(failing);
+});
+
+test("the removal of the last receiver of problems warns first", async () => {
+  const swarm = new Swarm();
+  for (const name of ["chat", "phone"]) swarm.addReceiver(name);
+  const remove = async (name: string) =>
+    stepsOf((await open(swarm).run({ kind: "remove-receiver", name })).planned.steps, "warning");
+  expect([await remove("chat"), await remove("phone")]).toMatchObject([
+    [],
+    [{ text: "no other receiver is notified of problems" }],
+  ]);
+  await expect(open(swarm).plan({ kind: "remove-receiver", name: "chat" })).rejects.toThrow(
+    "not found",
+  );
 });

@@ -126,6 +126,12 @@ function addReceiver(context: CommandContext, action: ActionOf<"add-receiver">):
 
 async function removeReceiver(context: CommandContext, name: string): Promise<Change> {
   const { receivers } = await context.client.call("ListReceivers", {});
+  if (!receivers.some((it) => it.name === name))
+    throw new CliError("not-found", {
+      what: `receiver ${name} not found`,
+      why: "it has been removed",
+      remedy: "check the list of receivers",
+    });
   context.report({ kind: "change", effect: "remove", type: "receiver", name });
   if (!receivers.some((it) => it.name !== name && it.format !== "heartbeat"))
     context.report({ kind: "warning", text: "no other receiver is notified of problems" });

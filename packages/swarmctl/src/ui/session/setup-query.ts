@@ -1,6 +1,6 @@
 // The state of what a new swarm still needs: HTTPS, backups and notifications.
 import { findRecord } from "@swarmkit/proto/records";
-import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
+import { currentKey, repositoryRecords, swarmKey } from "@swarmkit/spec/backups";
 import { toCliError } from "../../client/report-error.ts";
 import { nameSome } from "../../format/names.ts";
 import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
@@ -9,6 +9,7 @@ import type { SetupState } from "../../view-model/areas/admin.ts";
 import type { QueryResult } from "../../view-model/queries.ts";
 
 const missing: SetupState = { state: "missing", detail: "" };
+const done: SetupState = { state: "done", detail: "" };
 /** The states of `backup status` in which the data is saved, or about to be. */
 const soundStates = ["ok", "running", "pending", "waiting", "restoring", "restore waiting"];
 
@@ -37,7 +38,7 @@ export async function checkHttps({ client }: CommandContext): Promise<SetupState
       ? { state: "failing", detail: "The gateway is not running on any node." }
       : { state: "unfinished", detail: "The gateway is starting." };
   const failed = certificates.filter(({ inUse, problem }) => inUse && problem !== "");
-  if (failed.length === 0) return { state: "done", detail: "The gateway is running." };
+  if (failed.length === 0) return done;
   const hosts = nameSome(failed.map(({ name }) => name));
   return { state: "failing", detail: `The certificate order failed for ${hosts}.` };
 }
@@ -48,27 +49,27 @@ async function checkBackups(context: CommandContext): Promise<SetupState> {
   const others = statuses.filter(({ state }) => !soundStates.includes(state));
   const failed = others.filter(({ state }) => state !== "not scheduled");
   if (failed.length > 0) {
-    const detail = `${nameSome(failed.map(({ name, state }) => `${name} (${state})`))}.`;
-    return { state: "failing", detail: `Check the backups of ${detail}` };
+    const names = failed.map(
+      ({ name, state }) => `${name === swarmKey ? "the swarm" : name} (${state})`,
+    );
+    return { state: "failing", detail: `Check the backups of ${nameSome(names)}.` };
   }
-  if (others.length > 0) {
-    const names = nameSome(others.map(({ name }) => name));
-    return { state: "unfinished", detail: `No schedule saves the data of ${names}.` };
-  }
+  // The swarm's own schedule is recorded a moment after backups are enabled.
+  const unsaved = others.flatMap(({ name }) => (name === swarmKey ? [] : name));
+  if (unsaved.length > 0)
+    return { state: "unfinished", detail: `No schedule saves the data of ${nameSome(unsaved)}.` };
   return statuses.some(({ backupId }) => backupId === "")
     ? { state: "unfinished", detail: "The first backups have not finished yet." }
-    : { state: "done", detail: "The swarm and its services' data are backed up." };
+    : done;
 }
 
 async function checkReceivers({ client }: CommandContext): Promise<SetupState> {
   const { receivers } = await client.call("ListReceivers", {});
-  const names = (some: typeof receivers): string => nameSome(some.map(({ name }) => name));
-  const failing = receivers.filter(({ state }) => state === "failing");
+  const failing = receivers.flatMap(({ name, state }) => (state === "failing" ? name : []));
   if (failing.length > 0)
-    return { state: "failing", detail: `Messages do not reach ${names(failing)}.` };
+    return { state: "failing", detail: `Messages do not reach ${nameSome(failing)}.` };
   if (receivers.length === 0) return missing;
-  const told = receivers.filter(({ format }) => format !== "heartbeat");
-  return told.length === 0
+  return receivers.every(({ format }) => format === "heartbeat")
     ? { state: "unfinished", detail: "A heartbeat reports no problems. Add another receiver." }
-    : { state: "done", detail: `Problems are sent to ${names(told)}.` };
+    : done;
 }

@@ -157,7 +157,7 @@ export interface ReceiverSummary {
 
 export interface SetupState {
   readonly state: "missing" | "unfinished" | "failing" | "done" | "unknown";
-  /** Empty if the state is `missing`. */
+  /** Empty if the state is `missing` or `done`. */
   readonly detail: string;
 }
 

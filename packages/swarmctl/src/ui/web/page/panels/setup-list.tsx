@@ -78,13 +78,11 @@ export function SetupList({ onDismiss }: { onDismiss: () => void }) {
   const { value } = useQuery("setup", isAdmin && !isOver ? {} : undefined);
   if (isOver || (isAdmin && value === undefined)) return null;
   const steps = Object.entries({ deploy, ...value }) as [keyof typeof topics, SetupState][];
-  const left = steps.filter(({ 1: { state } }) => state !== "done" && state !== "unknown");
-  if (left.length === 0) {
-    if (steps.every(({ 1: { state } }) => state === "done")) setOver(true);
+  // A failure alone is an incident, which needs no second card.
+  if (!steps.some(({ 1: { state } }) => state === "missing" || state === "unfinished")) {
+    if (steps.every(({ 1: { state } }) => state !== "unknown")) setOver(true);
     return null;
   }
-  // A failing application is an incident, which needs no second card.
-  if (left.length === 1 && deploy.state === "failing") return null;
   return (
     <Card
       title="Next steps"
@@ -112,7 +110,7 @@ function useDeployState(): SetupState {
   if (services.length === 0) return { state: "missing", detail: "" };
   return failing.length > 0
     ? { state: "failing", detail: `${plural(failing.length, "service")} failing.` }
-    : { state: "done", detail: `${plural(services.length, "service")} deployed.` };
+    : { state: "done", detail: "" };
 }
 
 function Step({ detail, icon, purpose, section, start, state, title }: Topic & SetupState) {
