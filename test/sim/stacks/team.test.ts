@@ -15,6 +15,7 @@ import { oneOffRules } from "../../../packages/swarmd/src/core/access/one-off-ru
 import * as tokens from "../../../packages/swarmd/src/core/control/expiring-tokens.ts";
 import { localPrincipal } from "../../../packages/swarmd/src/core/model/principal.ts";
 import { provenanceOf } from "../../../packages/swarmd/src/core/users/issued.ts";
+import { createLink, useLink } from "../../../packages/swarmd/src/core/users/links.ts";
 import { logInWithToken } from "../../../packages/swarmd/src/core/users/login.ts";
 import * as rules from "../../../packages/swarmd/src/core/users/login-rules.ts";
 import * as users from "../../../packages/swarmd/src/core/users/users.ts";
@@ -63,6 +64,14 @@ class Team extends AccessWorld {
     return keyId;
   }
 
+  /** Returns the key that has logged in with the invitation. */
+  invite(name: string, by: string): string {
+    const [digest, keyId] = [newKey(), newKey()];
+    this.serve(createLink, { name, digest, isInvitation: true }, by);
+    this.serve(useLink, { digest, keyId });
+    return keyId;
+  }
+
   putRule(handler, name: string, grant: object, by?: string): void {
     const rule = { name, kind: "people", issuer, clientId: "c", claims: { groups: name }, grant };
     this.serve(handler, { rule: getCodec("LoginRule").create(rule) }, by);
@@ -87,10 +96,13 @@ class Team extends AccessWorld {
 }
 
 test("--issued revokes exactly the access that descends from the user", async () => {
-  const steps = fc.array(fc.tuple(fc.nat(), fc.constantFrom("user", "key", "rule", "token")), {
-    minLength: 4,
-    maxLength: 14,
-  });
+  const steps = fc.array(
+    fc.tuple(fc.nat(), fc.constantFrom("user", "key", "rule", "token", "invitation")),
+    {
+      minLength: 4,
+      maxLength: 14,
+    },
+  );
   await fc.assert(
     fc.property(steps, fc.boolean(), fc.boolean(), async (script, isLogin, listsFirst) => {
       const team = new Team();
@@ -107,6 +119,7 @@ test("--issued revokes exactly the access that descends from the user", async ()
         if (kind === "user") keys.push({ id: team.addKey(users.addUser, name, by), isEves });
         else if (kind === "key")
           keys.push({ id: team.addKey(users.addUserKey, "ann", by), isEves });
+        else if (kind === "invitation") keys.push({ id: team.invite("ann", by), isEves });
         else if (kind === "rule") {
           team.putRule(rules.addLoginRule, name, admin, by);
           keys.push({ id: team.logIn(name, [name]), isEves });
