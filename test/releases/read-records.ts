@@ -8,7 +8,12 @@ import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
 import { deploymentRecords } from "../../packages/spec/src/deployments/records.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
-import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
+import {
+  imageRecords,
+  parseBlobs,
+  tagRecords,
+  watchRecords,
+} from "../../packages/spec/src/images/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
@@ -25,11 +30,7 @@ import { listResources } from "../../packages/swarmd/src/core/control/resources.
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
-import {
-  barredRecords,
-  limitRecords,
-  watchRecords,
-} from "../../packages/swarmd/src/core/records/image-watch.ts";
+import { barredRecords, limitRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
 import {
   groupRecords,

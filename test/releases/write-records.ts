@@ -21,6 +21,7 @@ import {
   imageRecords,
   tagKey,
   tagRecords,
+  watchRecords,
 } from "../../packages/spec/src/images/index.ts";
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
@@ -34,11 +35,7 @@ import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/reco
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
-import {
-  barredRecords,
-  limitRecords,
-  watchRecords,
-} from "../../packages/swarmd/src/core/records/image-watch.ts";
+import { barredRecords, limitRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
 import {
   groupRecords,
   machineRecords,
