@@ -230,7 +230,9 @@ test("the page applies the risks that its plan has shown, and no others", async 
   const { value: plan } = await page.plan(action);
   expect(plan).toMatchObject({
     isDestructive: true,
-    warnings: expect.arrayContaining([expect.stringContaining("corrupt")]),
+    steps: expect.arrayContaining([
+      expect.objectContaining({ kind: "risk", text: expect.stringContaining("corrupt") }),
+    ]),
   });
   const [withoutRisks] = plan.basis.split("\n");
   expect((await page.apply(action, withoutRisks)).ok).toBe(false);
@@ -244,7 +246,9 @@ test("the page names the risk of a stack's rollback, and accepts it", async () =
   onTestFinished(page.close);
   const action = { kind: "rollback-stack", stack: "shop", revision: 1 };
   const { value: plan } = await page.plan(action);
-  expect(plan.risks).toEqual(["drop:shop_db:/d"]);
+  expect(plan.steps.filter(({ kind }) => kind === "risk")).toMatchObject([
+    { name: "drop:shop_db:/d" },
+  ]);
   expect(plan.command).toContain("--accept-risk drop:shop_db:/d");
   expect((await page.apply(action, plan.basis)).ok).toBe(true);
 });

@@ -8,6 +8,8 @@ import type { Step, Verdict } from "./steps.ts";
 import type { ViewUpdate } from "./summaries.ts";
 
 export interface Failure extends ErrorParts {
+  /** Nothing has gone wrong: the request changes nothing, or needs other inputs. */
+  readonly isHarmless?: boolean;
   /** What a plan has reported before it failed, such as further errors. */
   readonly steps?: readonly Step[];
 }
@@ -18,7 +20,7 @@ export type Outcome<Value> =
 export interface ActionPlan {
   /** Such as "Scale web from 2 to 5 replicas". */
   readonly title: string;
-  /** The equivalent command line. */
+  /** The equivalent command line. Empty if there is none. */
   readonly command: string;
   readonly steps: readonly Step[];
   /** Whether it removes a service, or separates tasks from their data. */

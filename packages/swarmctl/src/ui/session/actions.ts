@@ -36,7 +36,10 @@ export async function planAction(context: SessionContext, action: Action): Promi
     const losesData = risks.length > 0 || (typeof plan !== "string" && plan.losesData);
     return {
       title: change.title,
-      command: formatShellLine(["swarmctl", ...accepting, ...change.words]),
+      command:
+        change.words.length === 0
+          ? ""
+          : formatShellLine(["swarmctl", ...accepting, ...change.words]),
       steps: [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()],
       isDestructive: change.isDestructive === true || losesData,
       // Whoever applies the plan has accepted the risks that it has shown, and no others.
@@ -44,7 +47,11 @@ export async function planAction(context: SessionContext, action: Action): Promi
     };
   } catch (error) {
     const { kind, parts } = toCliError(error, "the plan");
-    const failure: Failure = { ...parts, steps: stepsOf(steps, "error", "risk", "warning") };
+    const failure: Failure = {
+      ...parts,
+      ...(kind === "usage" && { isHarmless: true }),
+      steps: stepsOf(steps, "error", "risk", "warning"),
+    };
     throw new CliError(kind, failure);
   }
 }

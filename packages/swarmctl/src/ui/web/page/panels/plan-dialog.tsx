@@ -111,7 +111,7 @@ function Foot({ answer, label, onClose, onPlan, run }: FootProps) {
   const { outcome, steps = [] } = run ?? {};
   const failure = outcome?.ok === false ? outcome.failure : answer?.failure;
   // After a rollout has failed, the same change would fail again.
-  const canRepeat = failure && stepsOf(steps, "replicas").length === 0;
+  const canRepeat = failure && !failure.isHarmless && stepsOf(steps, "replicas").length === 0;
   const canConfirm = !run && !failure;
   // The button that had the focus is gone.
   useEffect(() => {

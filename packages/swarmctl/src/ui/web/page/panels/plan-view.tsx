@@ -47,10 +47,12 @@ export function PlanView({ plan: { basis, command, steps } }: { plan: ActionPlan
       {stepsOf(steps, "risk").map((risk) => (
         <Risk key={`${basis} ${risk.name} ${risk.text}`} risk={risk} />
       ))}
-      <details className="fold muted">
-        <summary>Equivalent command</summary>
-        <code>{command}</code>
-      </details>
+      {command && (
+        <details className="fold muted">
+          <summary>Equivalent command</summary>
+          <code>{command}</code>
+        </details>
+      )}
     </>
   );
 }

@@ -138,7 +138,16 @@ export function FailureView({ failure }: { failure: Failure }) {
   return (
     <>
       <div role="alert">
-        <Heading mark={<Icon name="alert" tone="error" />} title={<Sentence text={what} />}>
+        <Heading
+          mark={
+            failure.isHarmless ? (
+              <Icon name="info" tone="idle" />
+            ) : (
+              <Icon name="alert" tone="error" />
+            )
+          }
+          title={<Sentence text={what} />}
+        >
           {verdict && [verdict.text, ...listFacts(verdict)].join(" · ")}
         </Heading>
       </div>
