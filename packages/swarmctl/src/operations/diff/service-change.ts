@@ -2,6 +2,7 @@
 // values of theirs.
 import type { Resources, ServiceSpec } from "@swarmkit/proto/types";
 import { routesOf } from "@swarmkit/spec/gateway";
+import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { formatBytes, formatCpus } from "@swarmkit/spec/text";
 import { variableName } from "../../base/parse/environment.ts";
 import { formatPinnedImage } from "../../format/images.ts";
@@ -20,11 +21,17 @@ const listRoutes: List = (spec) =>
       ].join(", ")})`,
   );
 
-const listPorts: List = ({ endpoint }) =>
-  (endpoint?.ports ?? []).map(
-    ({ protocol, publishedPort, targetPort }) =>
-      `${publishedPort || "auto"}:${targetPort}/${protocol.toLowerCase()}`,
-  );
+const listPorts: List = (spec) =>
+  (spec.endpoint?.ports ?? []).map(({ protocol, publishedPort, targetPort }) => {
+    const isLoopback = readPolicy(loopbackPortsPolicy, spec).some(
+      (it) =>
+        it.protocol === protocol &&
+        it.publishedPort === publishedPort &&
+        it.targetPort === targetPort,
+    );
+    const address = isLoopback ? "127.0.0.1:" : "";
+    return `${address}${publishedPort || "auto"}:${targetPort}/${protocol.toLowerCase()}`;
+  });
 
 const listVolumes: List = ({ task }) =>
   (task.container?.mounts ?? []).map(({ readonly, source, target }) =>

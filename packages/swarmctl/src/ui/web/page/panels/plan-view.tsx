@@ -43,10 +43,10 @@ export function PlanView({ plan: { basis, command, steps } }: { plan: ActionPlan
       {stepsOf(steps, "summary").map((summary) => (
         <Tasks key={summary.text} summary={summary} />
       ))}
-      <Messages steps={steps} />
       {stepsOf(steps, "risk").map((risk) => (
         <Risk key={`${basis} ${risk.name} ${risk.text}`} risk={risk} />
       ))}
+      <Messages steps={steps} />
       {command && (
         <details className="fold muted">
           <summary>Equivalent command</summary>
@@ -61,9 +61,11 @@ function Change({ change: { effect, fields = [], name, remark, type } }: { chang
   return (
     <li>
       <div className="step-head">
-        <span>
-          <span className="muted">{type}</span> <strong>{name}</strong>
-          {remark && <span className="muted"> · {remark}</span>}
+        <span className="row">
+          <span>
+            <span className="muted">{type}</span> <strong>{name}</strong>
+          </span>
+          {remark && <small className="muted">{remark}</small>}
         </span>
         <Badge tone={tones[effect]} label={effect} />
       </div>
