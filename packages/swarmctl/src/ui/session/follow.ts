@@ -2,6 +2,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
+import { skipFailure } from "../../client/rpc-error.ts";
 import { serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findService } from "../../operations/find-object.ts";
@@ -41,7 +42,7 @@ export function followService(
   return async (context) => {
     const service = await findService(context, serviceId);
     await awaitService(context, { ...options, service, endsOnCrashLoop: true });
-    await tellNowhere(context, service);
+    await tellNowhere(context, service).catch(skipFailure);
     const hold = findHoldReason(await findService(context, serviceId));
     if (hold === undefined || options.isScaling)
       return { tone: "ok", text: done, links: await loadUrls(context, service) };
