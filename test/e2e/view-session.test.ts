@@ -52,7 +52,7 @@ async function create(name: string, command: string, ...flags: readonly string[]
 async function act(action: Action): Promise<string> {
   const plan = await mustSucceed(session.plan(action));
   await mustSucceed(session.apply(action, plan.basis));
-  return describeSteps(plan.steps);
+  return `${plan.title}\n${describeSteps(plan.steps)}`;
 }
 
 function untilService(
@@ -99,8 +99,8 @@ test("a crashing service is explained, shows its log, and recovers after a rollb
 test("a service is scaled, restarted, promoted and restored as planned", async () => {
   const serviceId = await create("api", script, ...quick, "--update-canary", "1");
   await untilHealthy(serviceId, 1);
-  const { basis, summary } = await act({ kind: "scale", serviceId, replicas: 3 });
-  expect(summary).toContain("Tasks: 2 to start");
+  const { basis } = await mustSucceed(session.plan({ kind: "restart", serviceId }));
+  expect(await act({ kind: "scale", serviceId, replicas: 3 })).toContain("Tasks: 2 to start");
   expect(await session.apply({ kind: "restart", serviceId }, basis)).toMatchObject({
     failure: { what: "nothing was changed" },
   });
@@ -170,8 +170,8 @@ test("scaling to the count of a held version scales the version in force", async
   const serviceId = await create("held", script, "--replicas=4", "--update-canary=1", ...quick);
   await untilHealthy(serviceId, 4);
   await swarm.local.mustCtl("service", "update", "--replicas=3", "--env-add=A=1", "held");
-  const { title } = await act({ kind: "scale", serviceId, replicas: 3 });
-  expect(title).toBe("Scale held from 4 to 3 replicas");
+  const plan = await act({ kind: "scale", serviceId, replicas: 3 });
+  expect(plan).toContain("Scale held from 4 to 3 replicas");
   await untilService(serviceId, ({ counts }) => counts.running === 3);
 });
 
