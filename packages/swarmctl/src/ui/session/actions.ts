@@ -66,7 +66,7 @@ export async function applyAction(
   context: SessionContext,
   action: Action,
   planned: string,
-  onStep: ((step: Step) => void) | undefined,
+  onStep?: (step: Step) => void,
 ): Promise<Applied> {
   const [digest, ...acceptedRisks] = planned.split("\n");
   const shown = new Set<string>();
