@@ -5,6 +5,8 @@ import { toPrintable } from "../format/printable.ts";
 import { withDetails } from "../format/progress.ts";
 import type { CommandContext } from "./command/context.ts";
 
+const stepLinesMax = 8;
+
 export interface ProgressLine {
   readonly text: string;
   /** Shown only on a terminal, because it changes constantly. */
@@ -21,7 +23,8 @@ export class ProgressOutput {
   readonly #context: CommandContext;
   readonly #isQuiet: boolean;
   readonly #startedMs: number;
-  #shown: ReadonlyMap<string, string | undefined> = new Map();
+  #shown: ReadonlySet<string> = new Set();
+  #reported = "";
 
   constructor(context: CommandContext, isQuiet: boolean) {
     this.#context = context;
@@ -33,12 +36,16 @@ export class ProgressOutput {
     const { now, report, terminal } = this.#context;
     if (this.#isQuiet) return;
     if (terminal === undefined) {
-      for (const line of lines) {
-        const step = { kind: "progress", ...line } as const;
-        if (!this.#shown.has(line.text)) report(step);
-        else if (this.#shown.get(line.text) !== line.detail) report(step, { tell: "" });
-      }
-      this.#shown = new Map(lines.map(({ detail, text }) => [text, detail]));
+      const fresh = lines.filter(({ text }) => !this.#shown.has(text));
+      this.#shown = new Set(lines.map(({ text }) => text));
+      const tell = fresh.map(({ text }) => `${toPrintable(text)}\n`).join("");
+      // One step has all current lines, because it supersedes the previous one.
+      const text = lines
+        .slice(0, stepLinesMax)
+        .map((it) => withDetails(it.text, 0, it.detail))
+        .join("\n");
+      report(text === this.#reported ? [] : { kind: "progress", text }, { tell });
+      this.#reported = text;
       return;
     }
     const texts = lines.map(({ text, detail }, index) =>

@@ -56,8 +56,6 @@ export interface Summary {
 export interface Activity {
   readonly kind: "progress";
   readonly text: string;
-  /** Changes constantly, like a count of bytes. */
-  readonly detail?: string;
 }
 
 /** The live state of a service's rollout. It replaces the previous one of that service. */

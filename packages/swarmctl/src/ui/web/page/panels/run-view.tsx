@@ -47,8 +47,8 @@ export function RunView({ run: { outcome, steps } }: { run: Run }) {
           ))}
         </ul>
       )}
-      {!outcome && activity && replicas.every(({ state }) => state !== "under-way") && (
-        <p className="muted">{[activity.text, activity.detail].filter(Boolean).join(" · ")}</p>
+      {!outcome && activity?.text && replicas.every(({ state }) => state !== "under-way") && (
+        <p className="muted activity">{activity.text}</p>
       )}
       <Messages steps={steps} />
       {stepsOf(steps, "log").map((log) => (
