@@ -22,6 +22,7 @@ import { tellNewerVariables } from "../../stack/stored/keep-project.ts";
 import { findStoredProject } from "../../stack/stored/variables.ts";
 import { serviceRollback } from "../service/rollback.ts";
 import { stackRollback } from "../stack/rollback.ts";
+import { printSteps } from "../../operations/command/print-steps.ts";
 import { findChanged } from "./find-services.ts";
 
 interface Flags extends ProjectFlags {
@@ -86,7 +87,8 @@ async function rollBackService(
     );
   }
   // Scripts read the service's ID from `service rollback`, which prints nothing else unless it is a dry run.
-  const own = flags.dryRun === true ? context : { ...context, write: () => undefined };
+  const report = printSteps({ tell: context.tell, write: () => undefined });
+  const own = flags.dryRun === true ? context : { ...context, report };
   const stack = stackOf(service);
   // A revision that a rollback or a restart has made is later than the values in it.
   const origin = history.find((it) => it.spec && isSameService(it.spec, target?.spec)) ?? target;
