@@ -105,6 +105,9 @@ catalogs:
     long:
       specifier: 5.3.2
       version: 5.3.2
+    node-diff3:
+      specifier: 4.0.0
+      version: 4.0.0
     node-forge:
       specifier: 2.0.0
       version: 2.0.0
@@ -237,6 +240,9 @@ importers:
       ink:
         specifier: 'catalog:'
         version: 8.0.0(@types/react@19.3.5)(react@19.3.1)
+      node-diff3:
+        specifier: 'catalog:'
+        version: 4.0.0
       openid-client:
         specifier: 'catalog:'
         version: 6.9.1
@@ -1520,6 +1526,10 @@ packages:
   negotiator@0.6.5:
     resolution: {integrity: sha512-vW9jHoEh5h9LhFq1ty5UHkTKj41A4KXFxNhGt9NjLgftg+90zM0JztED16gRa9p+b/8R36ACwBTomlsQVgXnFQ==}
     engines: {node: '>= 0.6'}
+
+  node-diff3@4.0.0:
+    resolution: {integrity: sha512-U6ROYD85/70rtvHRa3mmB2PUHNT9R+K3Oo5WLnCtVl3aZ2GPY+lgB+vrIfwy5P/fr+Avng+loYDgk+MglPgwMQ==}
+    engines: {bun: '>=1.3.10'}
 
   node-forge@2.0.0:
     resolution: {integrity: sha512-d2H/XTwnwsgVtbGOVxc8jH8A1Kbo+EPTj6sJHkD2Qxrd1ew9cq0YUvJPkb1T7Rc7NaOJms2voCVyOY7xzkoMjg==}
@@ -2888,6 +2898,8 @@ snapshots:
     optional: true
 
   negotiator@0.6.5: {}
+
+  node-diff3@4.0.0: {}
 
   node-forge@2.0.0: {}
 

@@ -56,6 +56,7 @@ catalog:
   ink: 8.0.0
   jose: 6.3.3
   long: 5.3.2
+  node-diff3: 4.0.0
   node-forge: 2.0.0
   oidc-provider: 9.17.0
   openid-client: 6.9.1

@@ -455,7 +455,7 @@ export const layers: readonly Layer[] = [
   feature("cli/print", "cli/filters", "cli/flags"),
   feature("operations/gateway"),
   feature("operations/images", "local"),
-  feature("stack", "local", "operations/images"),
+  withPackage(feature("stack", "local", "operations/images"), "node-diff3"),
   feature("cli/service-settings", "cli/flags", "stack"),
   feature("ui/session", ...remoteAccess, "cli/flags", "stack", "cli/service-settings"),
   feature("hosts/facts", "client/ssh"),

@@ -38,7 +38,7 @@ function toLines(data: Uint8Array = new Uint8Array()): readonly string[] | undef
   return lines?.at(-1) === "" ? lines.slice(0, -1) : lines;
 }
 
-export function compareLines(old: readonly string[], next: readonly string[]): readonly Line[] {
+function compareLines(old: readonly string[], next: readonly string[]): readonly Line[] {
   const shared = Math.min(old.length, next.length);
   let [head, tail] = [0, 0];
   while (head < shared && old[head] === next[head]) head += 1;

@@ -15,3 +15,9 @@ test.each([
   expect(text.replace(/ (yours|ann)/g, "")).toBe(toText(wanted));
   expect(hasOverlap).toBe(wanted.includes("<"));
 });
+
+test("a large file is merged as a whole", () => {
+  const text = Array.from({ length: 6000 }, (_, at) => at).join("\n");
+  expect(mergeLines(text, `a${text}`, text, "ann")).toEqual({ text: `a${text}`, hasOverlap: false });
+  expect(mergeLines(text, `a${text}`, `${text}b`, "ann").hasOverlap).toBe(true);
+});
