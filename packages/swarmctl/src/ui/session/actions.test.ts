@@ -8,6 +8,8 @@ import { fakeClient, type Handlers } from "../../testing/fake-client.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { mustSucceed, observeSession } from "../../testing/observed-session.ts";
 import { describeChange, type Step } from "../../view-model/steps.ts";
+import { applyAction, planAction } from "./actions.ts";
+import type { SessionContext } from "./changes.ts";
 import { streamLengthMax, withSteps } from "./step-stream.ts";
 
 const restart = { kind: "restart", serviceId: "servicewebid" } as const;
@@ -87,6 +89,22 @@ test("an accepted change fails if its rollout does, unless nobody listens", asyn
   });
   const { basis, session } = await open("PAUSED", aTask("web", 1));
   expect(await session.apply(restart, basis)).toMatchObject({ value: { text: "Restarting web" } });
+});
+
+test("a warning that only the change itself raises is shown, with or without a listener", async () => {
+  const warning = { kind: "warning", text: "late" } as const;
+  const prepareCommand = async ({ report }: CommandContext) => {
+    report({ ...warning, text: "early" });
+    const apply = async () => report([warning, { ...warning, text: "early" }]);
+    return { title: "", message: "Done", words: [], plan: async () => "", apply };
+  };
+  const context = { prepareCommand } as unknown as SessionContext;
+  const action = { kind: "back-up", name: "db" } as const;
+  const { basis } = await planAction(context, action);
+  expect((await applyAction(context, action, basis)).verdict.text).toBe("Done; late");
+  const steps: Step[] = [];
+  await applyAction(context, action, basis, (step) => steps.push(step));
+  expect(steps).toMatchObject([{ text: "early" }, warning]);
 });
 
 test("rollouts that hang keep nobody from the next action", async () => {

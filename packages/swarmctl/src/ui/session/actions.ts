@@ -10,7 +10,7 @@ import { findNode, findService } from "../../operations/find-object.ts";
 import { describeTaskPlan } from "../../operations/task-plan.ts";
 import { type Action, isCommand } from "../../view-model/actions.ts";
 import type { ActionPlan, Failure } from "../../view-model/session.ts";
-import { liveKeyOf, type Step, stepsOf, type Verdict } from "../../view-model/steps.ts";
+import { liveKeyOf, type Step, stepsOf, toSentence, type Verdict } from "../../view-model/steps.ts";
 import { type Change, prepareServiceChange, type SessionContext, stalePlan } from "./changes.ts";
 import { followChange } from "./follow.ts";
 import { prepareNodeChange } from "./node-changes.ts";
@@ -70,13 +70,19 @@ export async function applyAction(
 ): Promise<Applied> {
   const [digest, ...acceptedRisks] = planned.split("\n");
   const shown = new Set<string>();
+  const unheard: string[] = [];
   const state: { isPrepared?: true; verdict?: Verdict; judge?: Judge } = {};
   const conclude = onStep && ((judge: Judge): void => void Object.assign(state, { judge }));
   const own = withSteps({ ...context, acceptedRisks, conclude, confirm: undefined }, (step) => {
-    // The plan has shown the steps so far, and a command repeats them.
-    if (!state.isPrepared) shown.add(JSON.stringify(step));
-    else if (step.kind === "verdict") state.verdict = step;
-    else if (liveKeyOf(step) !== undefined || !shown.has(JSON.stringify(step))) onStep?.(step);
+    const json = JSON.stringify(step);
+    // The plan has shown the steps so far, and a command repeats them. Only the page knows which warnings are new.
+    if (!state.isPrepared) {
+      if (step.kind === "warning" && !shown.has(json)) onStep?.(step);
+      shown.add(json);
+    } else if (step.kind === "verdict") state.verdict = step;
+    else if (shown.has(json) && liveKeyOf(step) === undefined) return;
+    else if (onStep) onStep(step);
+    else unheard.push(...stepsOf([step], "note", "warning").map(toSentence));
   });
   const { basis, change, noun } = await prepare(own, action);
   if (basis !== digest) throw stalePlan(noun);
@@ -92,7 +98,8 @@ export async function applyAction(
   // A judge that has failed leaves it open whether the update is held.
   const tone = state.judge ? "warning" : "ok";
   const text = state.judge ? `${change.title}: the result could not be read` : change.message;
-  const verdict = (await findVerdict()) ?? { kind: "verdict", tone, text };
+  const found = (await findVerdict()) ?? { kind: "verdict", tone, text };
+  const verdict = { ...found, text: [found.text, ...unheard].join("; ") };
   const { follow } = change;
   return { verdict, follow: onStep && follow && (() => followChange(own, follow, verdict)) };
 }
@@ -106,10 +113,7 @@ interface Prepared {
 
 /** The basis ignores status changes, which are constant in a service that needs attention. */
 async function prepare(context: SessionContext, action: Action): Promise<Prepared> {
-  if (isCommand(action)) {
-    const noun = action.kind === "deploy" ? "stack or an image's tag" : "swarm";
-    return toPrepared(noun, await context.prepareCommand(context, action));
-  }
+  if (isCommand(action)) return toPrepared("swarm", await context.prepareCommand(context, action));
   if ("stack" in action)
     return toPrepared("stack", await prepareStackRollback(context, action.stack, action.revision));
   if ("nodeId" in action) {

@@ -128,7 +128,10 @@ function planLines(plan: ActionPlan, width: number): readonly Line[] {
   const [summary] = stepsOf(plan.steps, "summary");
   const { tasks = [] } = summary ?? {};
   const steps = tasks.slice(0, planStepsMax);
-  const changes = stepsOf(plan.steps, "change").map(describeChange);
+  const changes = [
+    ...stepsOf(plan.steps, "change").map(describeChange),
+    ...stepsOf(plan.steps, "info").map(toSentence),
+  ];
   const omitted = tasks.length - steps.length;
   const nameWidth = Math.max(0, ...steps.map(({ task }) => widthOf(task)));
   return [

@@ -31,10 +31,13 @@ interface Options extends Pick<StartOptions, "onEnd"> {
 export function useApply({ ended, isOpen, onEnd, onUnseen }: Options) {
   const { session } = useLive();
   const [run, setRun] = useState(ended);
-  const apply = async (action: Action, { basis, title }: ActionPlan): Promise<void> => {
+  const apply = async (action: Action, plan: ActionPlan): Promise<void> => {
+    const { basis, title } = plan;
+    const planned = new Set(plan.steps.map((step) => JSON.stringify(step)));
     let steps: readonly Step[] = [];
     setRun({ title, steps });
     const outcome = await session.apply(action, basis, (step) => {
+      if (planned.has(JSON.stringify(step))) return;
       const key = liveKeyOf(step);
       const index = key === undefined ? -1 : steps.findIndex((it) => liveKeyOf(it) === key);
       steps = index === -1 ? [...steps, step] : steps.with(index, step);
