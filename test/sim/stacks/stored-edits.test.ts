@@ -11,8 +11,9 @@ import {
   toBase,
 } from "../../../packages/swarmctl/src/view-model/areas/project.ts";
 import type { ViewSession } from "../../../packages/swarmctl/src/view-model/session.ts";
+import { stepsOf } from "../../../packages/swarmctl/src/view-model/steps.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
-import type { Command } from "./deploy-world.ts";
+import { type Command, crashingCommand } from "./deploy-world.ts";
 import { ann, ci, ProjectWorld, toCompose } from "./project-world.ts";
 
 const stack = "shop";
@@ -205,6 +206,98 @@ test.each([
   expect([world.container()?.user, await values(world)]).toEqual(["1", stored]);
 });
 
+const run = (value: string) => ({ variables: [{ name: "RUN", file: "", value }] });
+
+/** Without `edits`, the file is what fails. */
+async function failRelease(edits: object | undefined, action: string) {
+  const more = { command: "${RUN:-serve}", deploy: { update_config: { failure_action: action } } };
+  const world = await ProjectWorld.start();
+  const compose = toCompose({ ...web, ...more });
+  await world.ctl("stack deploy shop", { files: { ...files, "compose.yaml": compose } });
+  const crashing = file(compose.replace("serve", crashingCommand));
+  const [, outcome] = JSON.parse(await inPage(world, deploy(edits ?? crashing)));
+  return { world, base: outcome.failure.base };
+}
+
+test.each(["pause", "rollback"])(
+  "a draft continues after its own failure and a %s",
+  async (action) => {
+    const { base, world } = await failRelease(run(crashingCommand), action);
+    const output = await inPage(world, deploy({ base, ...run("fixed") }));
+    expect(output).toMatch(succeeded);
+    expect(output).not.toContain('"risk"');
+  },
+);
+
+test.each([
+  ["a variable", run(crashingCommand), "pause", "stack rollback shop"],
+  ["a file", undefined, "pause", "service rollback shop_web"],
+  ["a file", undefined, "rollback", "stack ls"],
+])("%s that has failed comes back only with consent (%#)", async (_, edits, action, line) => {
+  const { world } = await failRelease(edits, action);
+  await world.ctl(line);
+  const [plan] = JSON.parse(await inPage(world, deploy(level("debug"))));
+  expect(stepsOf(plan.value.steps, "risk")).toMatchObject([
+    { text: expect.stringMatching(/changes shop_web \(command\), which/) },
+  ]);
+});
+
+test("a rollback to a rollback names the variables that both have left", async () => {
+  const { world } = await failRelease(run(crashingCommand), "pause");
+  await world.ctl("stack rollback shop");
+  await inPage(world, deploy(level("debug")));
+  expect(await world.ctl("stack rollback shop --to 3")).toMatch(/newer (RUN.*LEVEL|LEVEL.*RUN);/);
+  const rows = await inPage(world, async (session) =>
+    (await mustSucceed(session.query("project", { stack }))).variables
+      .flatMap((it) => (it.isLeftOver ? it.name : []))
+      .sort(),
+  );
+  expect(rows).toBe('["LEVEL","RUN"]');
+});
+
+test("a plan warns of a stored change that is not the draft's", async () => {
+  const world = await start();
+  await world.ctl("stack env set -p shop KEY=other");
+  expect(await inPage(world, deploy(level("debug")))).toMatch(
+    /"warning","text":"[^"]*shop_web \(environment KEY\)"/,
+  );
+});
+
+test("a service that changes after the plan's last check stops the deployment", async () => {
+  const world = await start();
+  let isApplying = false;
+  let scaling: Promise<unknown> | undefined;
+  const output = await inPage(
+    world,
+    async (session) => {
+      const action = {
+        kind: "deploy",
+        stack,
+        edits: await toEdits(session, level("debug")),
+        message: "",
+        prunes: false,
+      } as const;
+      const { basis } = await mustSucceed(session.plan(action));
+      isApplying = true;
+      return await session.apply(action, basis);
+    },
+    {
+      observe(name) {
+        if (!isApplying || name !== "PlanChanges") return;
+        const [service] = world.view.find("service", { by: "name", name: "shop_web" });
+        const spec = { ...service?.spec, replicated: { replicas: 2 } };
+        scaling ??= world.call(ann, "UpdateService", {
+          serviceId: service?.id,
+          serviceVersion: service?.meta.version,
+          spec,
+        });
+      },
+    },
+  );
+  await scaling;
+  expect(output).toContain("was modified after the plan was made");
+});
+
 test("lint lists every missing variable, and reads no stored value", async () => {
   const world = await start();
   const more = { ports: ["${KEY}"], user: "${A}:${B}", hostname: "${E}${C:?}", secrets: ["s"] };
@@ -221,7 +314,9 @@ test("lint lists every missing variable, and reads no stored value", async () =>
   );
   const [first, second] = JSON.parse(output);
   expect(first.value.missing).toEqual(["A", "B", "C", "D", "E"]);
-  expect(second.value.problems).toMatchObject([{ path: "compose.yaml", line: 8, text: /"image"/ }]);
+  expect(second.value.problems).toMatchObject([
+    { path: "compose.yaml", line: 8, text: expect.stringContaining('"image"') },
+  ]);
   // The one reading is that of the files.
   expect(calls.filter((it) => it === "RevealProject")).toHaveLength(1);
 });

@@ -124,7 +124,7 @@ type PrepareFlags = FlagValues<
   SourceFlags;
 
 /** The built images exist only until `use` has finished. */
-export async function withPreparedStack(
+export async function withPreparedStack<Result>(
   context: CommandContext,
   {
     flags,
@@ -133,11 +133,11 @@ export async function withPreparedStack(
     readonly flags: PrepareFlags;
     readonly name: string | undefined;
   },
-  use: (prepared: Prepared, images: readonly LocalImage[]) => Promise<void>,
-): Promise<void> {
+  use: (prepared: Prepared, images: readonly LocalImage[]) => Promise<Result>,
+): Promise<Result> {
   const built = new BuiltImages();
   try {
-    await use(await prepareStack(context, flags, name, built), built.all);
+    return await use(await prepareStack(context, flags, name, built), built.all);
   } finally {
     await built.discard();
   }

@@ -23,8 +23,8 @@ export function matching(pattern: RegExp): Check {
   return (value) => typeof value === "string" && pattern.test(value);
 }
 
-export function list(check: Check): Check {
-  return (value) => Array.isArray(value) && value.every(check);
+export function list(check: Check, lengthMax: number = Infinity): Check {
+  return (value) => Array.isArray(value) && value.length <= lengthMax && value.every(check);
 }
 
 export function optional(check: Check): Check {

@@ -3,6 +3,7 @@
 
 import type { ErrorParts } from "../base/errors.ts";
 import type { Action } from "./actions.ts";
+import type { ProjectBase } from "./areas/project.ts";
 import type { QueryName, QueryRequest, QueryResult } from "./queries.ts";
 import type { Step, Verdict } from "./steps.ts";
 import type { ViewUpdate } from "./summaries.ts";
@@ -12,6 +13,8 @@ export interface Failure extends ErrorParts {
   readonly isHarmless?: boolean;
   /** What a plan has reported before it failed, such as further errors. */
   readonly steps?: readonly Step[];
+  /** The state in which a failed deployment has left the project. Its draft continues from there. */
+  readonly base?: ProjectBase | undefined;
 }
 
 export type Outcome<Value> =

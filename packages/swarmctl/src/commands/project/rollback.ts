@@ -11,6 +11,7 @@ import {
   defineCommand,
   type FlagValues,
 } from "../../operations/command/define-command.ts";
+import { printSteps } from "../../operations/command/print-steps.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { loadServiceHistory } from "../../operations/history/service-history.ts";
 import { printFindings } from "../../operations/print-findings.ts";
@@ -22,7 +23,6 @@ import { tellNewerVariables } from "../../stack/stored/keep-project.ts";
 import { findStoredProject } from "../../stack/stored/variables.ts";
 import { serviceRollback } from "../service/rollback.ts";
 import { stackRollback } from "../stack/rollback.ts";
-import { printSteps } from "../../operations/command/print-steps.ts";
 import { findChanged } from "./find-services.ts";
 
 interface Flags extends ProjectFlags {

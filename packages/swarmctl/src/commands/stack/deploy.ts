@@ -28,6 +28,7 @@ import type { StackPlan } from "../../stack/plan/plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 import { describeScope } from "../../stack/project/select-services.ts";
 import { isOnOneTerminal, reportRelease } from "../../stack/report/release-report.ts";
+import type { SourceFlags } from "../../stack/stored/open-project.ts";
 import { findDeclaredVolumes, findNewImageVolumes, listReplacements } from "./anonymous-volumes.ts";
 import { showStackTasks } from "./show-tasks.ts";
 import { Takeover } from "./take-over.ts";
@@ -68,55 +69,59 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
   ],
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
-  async run(context, { more: [name], flags }) {
-    const isPlan = isDryRun(flags);
-    if (flags.adopt === true && flags.detach === true)
-      throw usageError(
-        "--adopt and --detach cannot be used together",
-        "the project must run again if the stack fails",
-        "omit --detach",
-      );
-    const begin = reportRelease(context, "deployment", flags);
-    await withPreparedStack(context, { flags, name }, async (prepared, images) => {
-      const { adoption, plan } = prepared;
-      const { anonymous, losses, risks } = await showPlan(context, flags, prepared);
-      if (isPlan) return;
-      const acceptedRisks = await confirmRisks(context, risks);
-      if (flags.yes !== true) await askFirst(context, prepared, losses);
-      await offerLoans(context, prepared, flags.yes !== true);
-      const target = { stack: plan.stack, isBuild: true };
-      for (const image of images) await pushImage(context, image, target, flags.quiet === true);
-      const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
-      const message =
-        flags.message ??
-        toMessage(
-          describeScope(
-            prepared.project?.message ?? (await context.describeCommit(prepared.input.dir)),
-            flags,
-          ),
-        );
-      const specs = listPlannedSpecs(prepared);
-      const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
-        applyPlan(
-          { ...own, acceptedRisks },
-          prepared,
-          { ...options, takeOver },
-          { message, specs },
-        );
-      begin({ stack: plan.stack, only: listOnly(prepared), isUnchanged: isUpToDate(plan) });
-      try {
-        await (adoption
-          ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
-          : apply(context));
-      } finally {
-        // A failed deployment leaves services running, and their volumes are not new to the next one.
-        if (!options.isDetached && !context.signal.aborted)
-          printFindings(context, await findNewImageVolumes(context, plan, anonymous));
-      }
-      if (!options.isDetached) printFindings(context, await findNestedVolumes(context, specs));
-    });
-  },
+  run: (context, { more: [name], flags }) => deployStack(context, name, flags),
 });
+
+/** `review` receives the plan before anything changes, and may refuse it by throwing. */
+export async function deployStack(
+  context: CommandContext,
+  name: string | undefined,
+  flags: FlagValues<Flags> & SourceFlags,
+  review?: (prepared: Prepared) => void,
+): Promise<void> {
+  const isPlan = isDryRun(flags);
+  if (flags.adopt === true && flags.detach === true)
+    throw usageError(
+      "--adopt and --detach cannot be used together",
+      "the project must run again if the stack fails",
+      "omit --detach",
+    );
+  const begin = reportRelease(context, "deployment", flags);
+  await withPreparedStack(context, { flags, name }, async (prepared, images) => {
+    review?.(prepared);
+    const { adoption, plan } = prepared;
+    const { anonymous, losses, risks } = await showPlan(context, flags, prepared);
+    if (isPlan) return;
+    const acceptedRisks = await confirmRisks(context, risks);
+    if (flags.yes !== true) await askFirst(context, prepared, losses);
+    await offerLoans(context, prepared, flags.yes !== true);
+    const target = { stack: plan.stack, isBuild: true };
+    for (const image of images) await pushImage(context, image, target, flags.quiet === true);
+    const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
+    const message =
+      flags.message ??
+      toMessage(
+        describeScope(
+          prepared.project?.message ?? (await context.describeCommit(prepared.input.dir)),
+          flags,
+        ),
+      );
+    const specs = listPlannedSpecs(prepared);
+    const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
+      applyPlan({ ...own, acceptedRisks }, prepared, { ...options, takeOver }, { message, specs });
+    begin({ stack: plan.stack, only: listOnly(prepared), isUnchanged: isUpToDate(plan) });
+    try {
+      await (adoption
+        ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
+        : apply(context));
+    } finally {
+      // A failed deployment leaves services running, and their volumes are not new to the next one.
+      if (!options.isDetached && !context.signal.aborted)
+        printFindings(context, await findNewImageVolumes(context, plan, anonymous));
+    }
+    if (!options.isDetached) printFindings(context, await findNestedVolumes(context, specs));
+  });
+}
 
 interface Review {
   readonly anonymous: Sample;

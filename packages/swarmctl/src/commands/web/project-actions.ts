@@ -2,56 +2,119 @@
 
 import { formatImageUses } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
+import { skipFailure } from "../../client/rpc-error.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toMessage } from "../../operations/history/messages.ts";
+import type { Prepared } from "../../stack/check/plan-and-check.ts";
 import { formatPlan } from "../../stack/plan/format-plan.ts";
 import { withPreparedStack } from "../../stack/prepare.ts";
 import { listVersions } from "../../stack/present.ts";
-import type { Change } from "../../ui/session/changes.ts";
-import { type ProjectAction, pastedFile } from "../../view-model/areas/project.ts";
-import { listPlannedSpecs, listRemoved, showPlan, stackDeploy } from "../stack/deploy.ts";
-import { runConfined, toSteps } from "./run-command.ts";
+import { findBaseAfter } from "../../stack/stored/edit-project.ts";
+import { describeUndeployed } from "../../stack/stored/undeployed.ts";
+import { type Change, stalePlan } from "../../ui/session/changes.ts";
+import type { ProjectAction } from "../../view-model/areas/project.ts";
+import type { Failure } from "../../view-model/session.ts";
+import { deployStack, listPlannedSpecs, listRemoved, showPlan } from "../stack/deploy.ts";
+import { runConfined } from "./run-command.ts";
+
+const noun = "stack or an image's tag";
 
 export async function prepareProjectAction(
   context: CommandContext,
-  { edits, message, prunes: prune, stack }: ProjectAction,
+  action: ProjectAction,
 ): Promise<Change> {
+  const { edits, prunes, stack } = action;
   if (await hasUserRole(context, "viewer"))
     throw new CliError("auth", {
       what: `cannot deploy stack ${stack}`,
       why: "the viewer role may not change anything",
       remedy: "ask an administrator",
     });
-  let judged: Pick<Change, "isDestructive" | "resolved"> = {};
-  const dry = { edits, prune, dryRun: true };
-  await runConfined(context, {}, (own) =>
-    withPreparedStack(own, { flags: dry, name: stack }, async (prepared) => {
-      const { input, plan } = prepared;
-      const { losses, reverts } = await showPlan(own, dry, prepared);
-      judged = {
-        isDestructive: losses.length + reverts.length + listRemoved(plan).length > 0,
-        // The plan's text has no digest for the image of a new service.
-        resolved:
-          formatPlan(plan) +
-          formatImageUses(listPlannedSpecs(prepared)) +
-          listVersions(input.initial, stack),
-      };
-    }),
+  const prepared = await planEdits(context, action);
+  const { losses, reverts } = await runConfined(context, {}, (own) =>
+    showPlan(own, { prune: prunes, dryRun: true }, prepared),
   );
-  const source = edits.isPasted ? { file: pastedFile } : { stored: true };
-  const flags = { ...source, prune, message: toMessage(message) };
-  const command: typeof stackDeploy = {
-    ...stackDeploy,
-    run: (own, input) => stackDeploy.run(own, { ...input, flags: { ...input.flags, edits } }),
-  };
-  const call = { command, name: "stack deploy", subject: stack, flags };
+  const resolved = identify(prepared);
+  const isEdited = edits.files.length + edits.variables.length > 0;
+  const message = toMessage(action.message);
+  const flags = [...(prunes ? ["--prune"] : []), ...(message ? ["--message", message] : [])];
   return {
     title: `Deploy stack ${stack}`,
     message: `Deployed stack ${stack}`,
-    ...judged,
-    ...toSteps(context, call, "Applies this plan, and waits for the services"),
     // No command line carries the edits.
-    ...(edits.files.length + edits.variables.length > 0 && { words: [] }),
+    words: isEdited ? [] : ["stack", "deploy", "--stored", ...flags, stack],
+    isDestructive: losses.length + reverts.length + listRemoved(prepared.plan).length > 0,
+    noun,
+    resolved,
+    async plan() {
+      if (!edits.isPasted) await reportUndeployed(context, action, prepared, isEdited);
+      return "Applies this plan, and waits for the services";
+    },
+    apply: () => deploy(context, { ...action, message }, resolved),
   };
+}
+
+/** The page builds no images, so the plan needs nothing that ends with `withPreparedStack`. */
+function planEdits(
+  context: CommandContext,
+  { edits, prunes: prune, stack: name }: ProjectAction,
+): Promise<Prepared> {
+  const flags = { edits, prune, dryRun: true };
+  return runConfined(context, {}, (own) =>
+    withPreparedStack(own, { flags, name }, async (it) => it),
+  );
+}
+
+/** The plan's text has no digest for the image of a new service. */
+function identify(prepared: Prepared): string {
+  const { input, plan } = prepared;
+  return (
+    formatPlan(plan) +
+    formatImageUses(listPlannedSpecs(prepared)) +
+    listVersions(input.initial, plan.stack)
+  );
+}
+
+/** Whoever changes one setting does not expect others to change with it. */
+async function reportUndeployed(
+  context: CommandContext,
+  action: ProjectAction,
+  prepared: Prepared,
+  isEdited: boolean,
+): Promise<void> {
+  if (prepared.plan.services.every(({ kind }) => kind === "keep")) return;
+  const edits = { ...action.edits, files: [], variables: [] };
+  const silent = { ...context, report: () => undefined };
+  const unedited = isEdited
+    ? await planEdits(silent, { ...action, edits }).catch(skipFailure)
+    : prepared;
+  const text = "cannot tell which of these changes are yours, and which were already stored";
+  context.report(
+    unedited
+      ? describeUndeployed(prepared, unedited.plan)
+      : { kind: "warning", text, remedy: "review each of them" },
+  );
+}
+
+/** The deployment plans for itself, and must arrive at the plan that was confirmed. */
+async function deploy(
+  context: CommandContext,
+  { edits, message, prunes: prune, stack }: ProjectAction,
+  confirmed: string,
+): Promise<void> {
+  const flags = { edits, prune, ...(message !== "" && { message }) };
+  const review = (prepared: Prepared): void => {
+    if (identify(prepared) !== confirmed) throw stalePlan(noun);
+  };
+  try {
+    await runConfined(context, {}, (own) => deployStack(own, stack, flags, review));
+  } catch (error) {
+    // After any other error, the latest revision may be somebody else's.
+    if (!(error instanceof CliError && ["not-converged", "rolled-back"].includes(error.kind)))
+      throw error;
+    const base = await findBaseAfter(context.client, stack, edits).catch(skipFailure);
+    const failure: Failure = { ...error.parts, base };
+    throw new CliError(error.kind, failure, { cause: error.cause });
+  }
 }

@@ -10,14 +10,19 @@ import type { ControlClient } from "../../client/control-client.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toMs } from "../../format/time.ts";
 import {
+  isSameVariable,
   listChangesSince,
   type ProjectBase,
   type ProjectEdits,
   type ProjectSummary,
   pastedFile,
+  toBase,
+  toStamp,
   type VariableEdit,
+  type VariableRow,
 } from "../../view-model/areas/project.ts";
 import { loadStoredFiles, type StoredFiles } from "./project-files.ts";
+import { findDeployedMs, targetOf } from "./undeployed.ts";
 import { dotEnv, noProject, toGroup } from "./variables.ts";
 
 /** A pasted file has no directory, and no user's home directory. */
@@ -28,8 +33,12 @@ export async function summarizeProject(
   stack: string,
 ): Promise<ProjectSummary> {
   const stored = await client.call("GetProject", { stack }).catch(ignoring("UNIMPLEMENTED"));
-  const { currentRevision, isOutdated, variables, versions } = stored ?? noProject;
-  const last = (await listRecordsOf(client, stackRecords, stack)).at(-1)?.record;
+  const project = stored ?? noProject;
+  const { currentRevision, isOutdated, variables, versions } = project;
+  const history = (await listRecordsOf(client, stackRecords, stack)).map(({ record }) => record);
+  const last = history.at(-1);
+  const target = targetOf(last);
+  const deployedMs = target === undefined ? Infinity : findDeployedMs(project, history, target);
   const version = versions.find(({ revision }) => revision === currentRevision);
   const groups = Map.groupBy(variables, ({ file, name }) => `${name}=${toGroup(file)}`);
   const rows = [...groups.values()].map((all) => {
@@ -37,7 +46,10 @@ export async function summarizeProject(
       toMs(it.updatedAt) > toMs(newest.updatedAt) ? it : newest,
     );
     const isRemoved = all.every((it) => it.isRemoved);
-    return { name, file: toGroup(file), author, updatedAt: toMs(updatedAt), isRemoved };
+    const at = toMs(updatedAt);
+    const isLeftOver =
+      version?.revision === last?.number && at > deployedMs && at <= (last?.createdAt ?? 0);
+    return { name, file: toGroup(file), author, updatedAt: at, isRemoved, isLeftOver };
   });
   return {
     variables: rows,
@@ -47,6 +59,7 @@ export async function summarizeProject(
         author: last.author,
         changes: last.changes,
         outcome: last.outcome,
+        target,
       },
     }),
     ...(version && {
@@ -71,6 +84,20 @@ export async function checkBase(
   const changes = listChangesSince(base, project);
   if (changes.length > 0) throw changedMeanwhile(stack, nameSome(changes));
   return project;
+}
+
+/** Call it as soon as the edits' own deployment has failed. A variable that somebody else has changed still conflicts. */
+export async function findBaseAfter(
+  client: ControlClient,
+  stack: string,
+  { base, variables }: ProjectEdits,
+): Promise<ProjectBase> {
+  const project = await summarizeProject(client, stack);
+  const known = new Set(base.stamps);
+  const isOwn = (row: VariableRow): boolean =>
+    row.author === project.latest?.author && variables.some((it) => isSameVariable(it, row));
+  const rows = project.variables.filter((row) => known.has(toStamp(row)) || isOwn(row));
+  return toBase({ ...project, variables: rows });
 }
 
 export function changedMeanwhile(stack: string, why: string): CliError {

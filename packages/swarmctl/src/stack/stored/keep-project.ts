@@ -1,11 +1,13 @@
 // Stores the project with a deployment or a rollback, and says what a removal leaves behind.
 
+import { listRecordsOf } from "@swarmkit/proto/records";
 import type { GetProjectResponse, ProjectVariable } from "@swarmkit/proto/types";
 import { nameRisk, withIntent } from "@swarmkit/spec/admission";
 import type { VariableUse } from "@swarmkit/spec/compose";
 import { keepProjectRow, readSetting } from "@swarmkit/spec/defaults";
 import { projectFilesBytesMax } from "@swarmkit/spec/deployments";
 import { nameSome } from "@swarmkit/spec/parse";
+import { stackRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { hasStatus, ignoring } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -23,6 +25,7 @@ import type { OpenProject } from "./open-project.ts";
 import { findOvertaken } from "./overtaken-variables.ts";
 import { reportEdits, selectEdited } from "./plan-edits.ts";
 import { type PackedFiles, packFiles, saveFiles } from "./project-files.ts";
+import { findDeployedMs } from "./undeployed.ts";
 import { findStoredProject } from "./variables.ts";
 
 /** What a deployment will store, and with which rights it runs. */
@@ -222,9 +225,9 @@ export async function storeWithRollback(
   revision: number,
 ): Promise<RevisionHooks> {
   const project = await findStoredProject(context.client, stack);
-  const savedAt = project.versions.find((it) => it.revision === revision)?.savedAt;
-  if (savedAt === undefined) return {};
-  tellNewerVariables(context, project, toMs(savedAt));
+  if (!project.versions.some((it) => it.revision === revision)) return {};
+  const history = (await listRecordsOf(context.client, stackRecords, stack)).map((it) => it.record);
+  tellNewerVariables(context, project, findDeployedMs(project, history, revision));
   const { data, version } = await context.client.call("RevealProject", { stack, revision });
   return { onRevision: (next) => saveFiles(context, stack, next, { data, limit: version?.limit }) };
 }

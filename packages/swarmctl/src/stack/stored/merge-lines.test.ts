@@ -18,6 +18,9 @@ test.each([
 
 test("a large file is merged as a whole", () => {
   const text = Array.from({ length: 6000 }, (_, at) => at).join("\n");
-  expect(mergeLines(text, `a${text}`, text, "ann")).toEqual({ text: `a${text}`, hasOverlap: false });
+  expect(mergeLines(text, `a${text}`, text, "ann")).toEqual({
+    text: `a${text}`,
+    hasOverlap: false,
+  });
   expect(mergeLines(text, `a${text}`, `${text}b`, "ann").hasOverlap).toBe(true);
 });

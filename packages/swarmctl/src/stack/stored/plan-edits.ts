@@ -8,6 +8,7 @@ import type { PlanInput } from "../plan/plan.ts";
 import { findSet, keyOf } from "./edit-project.ts";
 import { listBuiltImages } from "./kept-parts.ts";
 import type { OpenProject } from "./open-project.ts";
+import { describeOutdated } from "./project-files.ts";
 
 /** A stored variable changes as with `stack env set`. A new one is stored only where a checkout's would be. */
 export function selectEdited(
@@ -21,11 +22,16 @@ export function selectEdited(
 
 export function reportEdits(
   { report }: CommandContext,
-  { authority, flags: { edits }, variables }: OpenProject,
+  { authority, flags: { edits }, stored, variables }: OpenProject,
   input: PlanInput,
   stores: { readonly files: unknown; readonly supplied: readonly { readonly name: string }[] },
 ): void {
   if (edits === undefined) return;
+  if (stored?.isOutdated)
+    report({
+      kind: "warning",
+      text: `${describeOutdated(stored.version.revision)}, so deploying them undoes it`,
+    });
   const inform = (text: string): void => report({ kind: "info", text });
   const names = new Set(stores.supplied.map(({ name }) => name));
   const fields: FieldChange[] = [

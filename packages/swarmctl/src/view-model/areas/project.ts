@@ -13,6 +13,8 @@ export interface VariableRow {
   readonly author: string;
   readonly updatedAt: number;
   readonly isRemoved: boolean;
+  /** The last rollback has returned to a revision that is older than this value. */
+  readonly isLeftOver: boolean;
 }
 
 /** What the swarm stores, without values and contents. */
@@ -20,6 +22,8 @@ export interface ProjectSummary {
   /** The last one in the history. */
   readonly latest?: Readonly<Record<"author" | "changes" | "outcome", string>> & {
     readonly revision: number;
+    /** The revision to which it has rolled back. */
+    readonly target?: number | undefined;
   };
   readonly files?: {
     readonly revision: number;
@@ -47,6 +51,8 @@ export interface FileText {
 export interface DraftFile extends FileText {
   /** The stored text that the user has started from. */
   readonly original: string;
+  /** A failed deployment has stored another text, so even the original is an edit. */
+  readonly isReplaced?: boolean;
 }
 
 export interface VariableEdit extends Pick<VariableRow, "file" | "name"> {
@@ -114,7 +120,7 @@ export function toBase({ files, latest, variables }: ProjectSummary): ProjectBas
   return { revision: latest?.revision ?? 0, digest: files?.digest ?? "", stamps };
 }
 
-function toStamp({ file, name, updatedAt }: VariableRow): string {
+export function toStamp({ file, name, updatedAt }: VariableRow): string {
   return `${name}=${file} ${updatedAt}`;
 }
 
@@ -137,10 +143,10 @@ export function listChangesSince(base: ProjectBase, project: ProjectSummary): re
   if (latest === undefined && base.revision > 0) return ["the stack was removed", ...clauses];
   if (latest !== undefined && revision !== base.revision) {
     const outcome = latest.outcome === "deployed" ? "" : ` (${latest.outcome})`;
-    return [
-      `${latest.author} deployed revision ${revision}${outcome}: ${latest.changes}`,
-      ...clauses,
-    ];
+    const act = latest.target
+      ? `rolled back to revision ${latest.target}`
+      : `deployed revision ${revision}`;
+    return [`${latest.author} ${act}${outcome}: ${latest.changes}`, ...clauses];
   }
   return digest === base.digest ? clauses : [`${files?.author} stored other files`, ...clauses];
 }
@@ -165,11 +171,13 @@ export interface ProjectQueries {
   readonly draft: Query<OfStack<{ readonly next?: string }>, string>;
 }
 
+/** Files are matched by searching a list. */
+const filesMax = 1000;
 const fileText = { path: text, text };
 const edits = object({
   base: object({ revision: count, digest: text, stamps: list(text) }),
   isPasted: flag,
-  files: list(object(fileText)),
+  files: list(object(fileText), filesMax),
   variables: list(object({ name, file: text, value: optional(text), isImported: optional(flag) })),
 });
 
@@ -192,7 +200,11 @@ export const projectQueries: QueryTable<ProjectQueries> = {
   composeKeys: { refreshMs, fields: { path: list(text) } },
   merge: {
     refreshMs,
-    fields: { stack: name, digest: text, files: list(object({ ...fileText, original: text })) },
+    fields: {
+      stack: name,
+      digest: text,
+      files: list(object({ ...fileText, original: text, isReplaced: optional(flag) }), filesMax),
+    },
   },
   draft: { refreshMs, fields: { stack: text, next: optional(text) } },
 };

@@ -5,6 +5,7 @@ import {
   isSameVariable,
   listChangesSince,
   toBase,
+  toStamp,
 } from "../../../../view-model/areas/project.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { Dialog } from "../components/dialog.tsx";
@@ -68,16 +69,17 @@ export function Conflict({ editing: { change, draft, project, stack } }: { editi
   const base = toBase(project);
   const { digest } = base;
   const usesFiles = changes.length > 0 && !draft.isPasted;
-  const needsMerge = usesFiles && digest !== "" && listEdited(draft).length > 0;
+  const keepsFiles = draft.isPasted || digest === draft.base.digest;
+  const needsMerge = usesFiles && !keepsFiles && digest !== "" && listEdited(draft).length > 0;
   const answer = useQuery("merge", needsMerge ? { stack, digest, files: draft.files } : undefined);
   if (changes.length === 0) return null;
   const merge = answer.value === undefined ? undefined : fromExact(answer.value);
   const shared = project.variables
     .filter((row) => draft.variables.some((it) => isSameVariable(it, row)))
-    .filter((row) => !draft.base.stamps.includes(toBase({ variables: [row] }).stamps.join()));
+    .filter((row) => !draft.base.stamps.includes(toStamp(row)));
   // Going on as if the text had been pasted would give another writer's lines this user's rights.
   const isGone = usesFiles && digest === "";
-  const next = () => change({ base, files: merge?.files ?? (draft.isPasted ? draft.files : []) });
+  const next = () => change({ base, files: merge?.files ?? (keepsFiles ? draft.files : []) });
   return (
     <div className="conflict">
       <Notice tone="warning">
@@ -95,7 +97,11 @@ export function Conflict({ editing: { change, draft, project, stack } }: { editi
           <p>
             {isGone && "Its stored files are gone. Copy what you need, and discard the draft. "}
             {draft.isPasted && "Your file replaces what is deployed. "}
-            {!isGone && !draft.isPasted && "Your changes will be applied on top of these. "}
+            {!isGone &&
+              !draft.isPasted &&
+              (project.files?.isOutdated
+                ? "That deployment has not stored its files, so your draft would undo it. "
+                : "Your changes will be applied on top of these. ")}
             {merge?.overlaps[0] &&
               `Both change the same lines of ${merge.overlaps.join(", ")}, which then shows both versions for you to choose from. `}
             {shared[0] &&

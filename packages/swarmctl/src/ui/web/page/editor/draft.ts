@@ -5,12 +5,13 @@ import {
   type DraftFile,
   fromExact,
   type ProjectAction,
+  type ProjectBase,
   type ProjectEdits,
   type ProjectSummary,
   toBase,
   toExact,
 } from "../../../../view-model/areas/project.ts";
-import type { Failure, ViewSession } from "../../../../view-model/session.ts";
+import type { Failure, Outcome, ViewSession } from "../../../../view-model/session.ts";
 import { useLive, useMirror } from "../data/live.ts";
 
 export interface Draft
@@ -99,7 +100,7 @@ export interface Editing {
   readonly hasDraft: boolean;
   change(changes: Partial<Draft>): void;
   discard(): void;
-  onEnd(outcome: { readonly ok: boolean }): void;
+  onEnd(outcome: Outcome<unknown>): void;
 }
 
 /** `stack` is the name so far if the stack is new. It has no earlier state then, with which a draft could conflict. */
@@ -133,16 +134,31 @@ export function toEditing(
       store.set({ draft: isEmpty && draft.isPasted === isPasted ? undefined : draft });
     },
     discard: () => store.set({ draft: undefined }),
-    onEnd({ ok }) {
+    onEnd(outcome) {
       const { deployments, draft } = store.state;
       // What was edited during the deployment is not part of it.
-      store.set({ deployments: deployments + 1, draft: ok && draft === shown ? undefined : draft });
+      const isDone = outcome.ok && draft === shown;
+      const base = outcome.ok ? undefined : outcome.failure.base;
+      const next = draft && shown && base ? afterFailure(draft, shown, base) : draft;
+      store.set({ deployments: deployments + 1, draft: isDone ? undefined : next });
     },
   };
 }
 
+/** The draft keeps its originals, so that it still applies after a rollback. */
+function afterFailure(draft: Draft, deployed: Draft, base: ProjectBase): Draft {
+  const paths = listEdited(deployed).map(({ path }) => path);
+  return {
+    ...draft,
+    base,
+    files: draft.files.map((it) => (paths.includes(it.path) ? { ...it, isReplaced: true } : it)),
+  };
+}
+
 export function listEdited({ files }: Draft): ProjectEdits["files"] {
-  return files.flatMap(({ original, path, text }) => (text === original ? [] : { path, text }));
+  return files.flatMap(({ isReplaced, original, path, text }) =>
+    text === original && !isReplaced ? [] : { path, text },
+  );
 }
 
 export function toEdits(draft: Draft): ProjectEdits {

@@ -151,7 +151,7 @@ function Source({ editing: { change, draft, project } }: { editing: Editing }) {
           {isOutdated &&
             `The stored files of revision ${revision} are outdated: a later deployment has not stored its own. `}
           {hasFailed &&
-            `The stored files are those of revision ${revision}, whose deployment has failed. `}
+            `These are the files of revision ${revision}, whose deployment has failed, so the stack may be running earlier ones. `}
           {isOutdated && !isPasted && "Deploying them undoes it. "}
           {isPasted &&
             "The file that you paste or upload replaces all stored files, and has your own rights."}

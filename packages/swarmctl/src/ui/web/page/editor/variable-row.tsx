@@ -113,6 +113,7 @@ function Heading({ entry }: { entry: Entry }) {
 }
 
 function statusOf({ edit, stored }: Entry): readonly [Tone, string] | undefined {
+  if (edit === undefined && stored?.isLeftOver) return ["warning", "Not rolled back"];
   if (edit === undefined) return stored ? undefined : ["error", "Not set"];
   if (edit.value === undefined) return ["warning", "Removed"];
   return ["busy", stored ? "Changed" : "New"];
