@@ -6,13 +6,14 @@ import { Loading, Notice, Standalone } from "./components/states.tsx";
 import { capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
+import { focusHeading } from "./focus.ts";
 import { type Location, saveDestination, useLocation } from "./location.ts";
 import { ActionScope } from "./panels/action-scope.tsx";
 import { ActionButton } from "./panels/actions.tsx";
 import { NotFound } from "./screens/not-found.tsx";
 import { Overview } from "./screens/overview.tsx";
 import { toEntry } from "./sections.ts";
-import { focusHeading, Sidebar, Subsections } from "./sidebar.tsx";
+import { Sidebar, Subsections } from "./sidebar.tsx";
 
 // Only the overview is part of the first paint.
 const Audit = onDemand(async () => (await import("./screens/administration.tsx")).Audit);

@@ -9,6 +9,7 @@ import { socketPath } from "../protocol/messages.ts";
 import { App } from "./app.tsx";
 import { LiveContext, startLive } from "./data/live.ts";
 import { callLogin, isTeamServer, reloadIfLoggedOut } from "./data/login.ts";
+import { keepFocus } from "./focus.ts";
 import { restoreDestination, saveDestination } from "./location.ts";
 import { Login, returnKey } from "./screens/login.tsx";
 import { startTheme } from "./theme.ts";
@@ -56,6 +57,7 @@ addEventListener("hashchange", () => {
   if (location.hash.startsWith(isTeamServer ? linkPrefix : keyPrefix)) location.reload();
 });
 startTheme();
+keepFocus();
 const root = createRoot(document.getElementById("root") as HTMLElement);
 if (isTeamServer) void startTeamPage().then((page) => root.render(page));
 else root.render(startApp({ key: takeKey() }));

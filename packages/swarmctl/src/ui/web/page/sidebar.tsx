@@ -7,6 +7,7 @@ import { Facts } from "./components/layout.tsx";
 import { Badge, capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
+import { focusHeading } from "./focus.ts";
 import { href } from "./location.ts";
 import { type Group, groups, type Section, sections } from "./sections.ts";
 import { toggleTheme } from "./theme.ts";
@@ -105,10 +106,6 @@ function Account() {
       {isTeamServer && <IconButton icon="logout" label="Log out" onClick={logOut} />}
     </section>
   );
-}
-
-export function focusHeading(): void {
-  document.querySelector("h1")?.focus();
 }
 
 function IconButton({

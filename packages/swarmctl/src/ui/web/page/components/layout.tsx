@@ -40,7 +40,7 @@ function HeadTools({ children }: { children: ReactNode }) {
     <>
       <button
         type="button"
-        className="button fold"
+        className="button head-toggle"
         aria-expanded={isOpen}
         onClick={() => setOpen(!isOpen)}
       >

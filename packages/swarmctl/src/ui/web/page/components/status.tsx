@@ -64,6 +64,14 @@ export function HealthBadge({ health }: { health: Health }) {
   return <Badge tone={healthTones[health]} label={health} />;
 }
 
+const outcomeTones: Readonly<Record<string, Tone>> = { "in progress": "busy", failed: "error" };
+
+/** Marks a deployment that has not succeeded. */
+export function OutcomeBadge({ outcome }: { outcome: string }) {
+  if (outcome === "" || outcome === "deployed") return null;
+  return <Badge tone={outcomeTones[outcome] ?? "warning"} label={outcome} />;
+}
+
 export function Bar({ segments, total }: { segments: readonly Segment[]; total: number }) {
   const scale =
     100 /

@@ -18,7 +18,7 @@ export function ActionFields({ initial, onChange }: FieldsProps) {
   switch (initial.kind) {
     case "scale":
       return (
-        <label className="row">
+        <label className="stack labeled">
           Replicas
           <input
             className="field"
@@ -35,11 +35,11 @@ export function ActionFields({ initial, onChange }: FieldsProps) {
       );
     case "image":
       return (
-        <label className="row">
+        <label className="stack labeled">
           Image
           <input
             {...verbatim}
-            className="field grow"
+            className="field"
             required
             defaultValue={initial.image}
             onChange={({ target }) => onChange({ ...initial, image: target.value.trim() })}
@@ -56,8 +56,9 @@ export function ActionFields({ initial, onChange }: FieldsProps) {
             disabled={initial.movesVolumes}
             onChange={({ target }) => onChange({ ...initial, movesVolumes: target.checked })}
           />
-          Move volumes (--move-volumes)
-          <span className="muted">Each task stops while its data is copied.</span>
+          <span>
+            Move volumes (--move-volumes). <span className="muted">Each task stops while its data is copied.</span>
+          </span>
         </label>
       );
     case "environment":

@@ -37,7 +37,7 @@ function ServiceSelect({ services }: { services: readonly ServiceSummary[] }) {
   const current = useLocation();
   return (
     <select
-      className="field log-service"
+      className="field"
       aria-label="Service"
       value={current.query.get("service") ?? ""}
       onChange={({ target }) => setParameters(current, { service: target.value, container: "" })}

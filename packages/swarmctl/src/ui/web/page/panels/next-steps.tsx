@@ -24,7 +24,6 @@ export function NextSteps() {
   const dismiss = (): void => {
     localStorage.setItem(dismissedKey, "true");
     setShown(false);
-    document.querySelector("h1")?.focus();
   };
   return (
     mayDeploy &&

@@ -121,7 +121,7 @@ function Foot({ answer, label, onClose, onPlan, run }: FootProps) {
   return (
     <div className="dialog-foot">
       <button type="button" className="button" ref={close} onClick={onClose}>
-        {run ? "Close" : "Cancel"}
+        {run || failure?.isHarmless ? "Close" : "Cancel"}
       </button>
       {canRepeat && (
         <button type="button" className="button" onClick={onPlan}>

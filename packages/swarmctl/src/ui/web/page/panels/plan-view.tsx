@@ -48,7 +48,7 @@ export function PlanView({ plan: { basis, command, steps } }: { plan: ActionPlan
       ))}
       <Messages steps={steps} />
       {command && (
-        <details className="fold muted">
+        <details className="fold">
           <summary>Equivalent command</summary>
           <code>{command}</code>
         </details>
@@ -145,7 +145,7 @@ export function Messages({ steps, isBrief }: { steps: readonly Step[]; isBrief?:
       })}
       {plain.length > 0 && <Sentences messages={plain} />}
       {folded.length > 0 && (
-        <details className="fold muted">
+        <details className="fold">
           <summary>{plural(folded.length, "note")}</summary>
           <Sentences messages={folded} />
         </details>
@@ -174,7 +174,7 @@ function Risk({ risk: { action, remedy, text } }: { risk: RiskStep }) {
       <label>
         <input type="checkbox" required />
         <span>
-          <strong>I accept this risk to data.</strong> <Sentence text={text} />
+          <strong>I accept this risk.</strong> <Sentence text={text} />
         </span>
       </label>
       {remedy && (

@@ -103,7 +103,9 @@ const Incident = memo(function Incident(props: { problem: Problem; showsLog: boo
       </div>
       {others.length > 0 && (
         <details>
-          <summary>{others.length === 1 ? "1 more cause" : `${others.length} more causes`}</summary>
+          <summary className="muted">
+            {others.length === 1 ? "1 more cause" : `${others.length} more causes`}
+          </summary>
           <Reasons reasons={others} />
         </details>
       )}

@@ -2,11 +2,12 @@
 import { memo, useState } from "react";
 import type { Action } from "../../../../view-model/actions.ts";
 import type { EventSummary } from "../../../../view-model/areas/admin.ts";
+import type { RevisionSummary } from "../../../../view-model/areas/inventory.ts";
 import type { ObjectReference, QueryRequest, QueryResult } from "../../../../view-model/queries.ts";
 import { Answered } from "../components/answer.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
-import { Badge } from "../components/status.tsx";
+import { Badge, capitalize, OutcomeBadge } from "../components/status.tsx";
 import { plural, Reference, Time } from "../components/text.tsx";
 import { filterRows } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
@@ -91,7 +92,6 @@ const EventEntry = memo(function EventEntry({ at, kind, objectId, name, sentence
 export function History({ serviceId }: { serviceId: string }) {
   return (
     <Revisions
-      title="History"
       answer={useQuery("history", { serviceId })}
       toAction={(revision) => ({ kind: "rollback", serviceId, revision })}
     />
@@ -101,7 +101,6 @@ export function History({ serviceId }: { serviceId: string }) {
 export function StackHistory({ stack }: { stack: string }) {
   return (
     <Revisions
-      title="History"
       answer={useQuery("deployments", { stack })}
       toAction={(revision) => ({ kind: "rollback-stack", stack, revision })}
     />
@@ -109,51 +108,49 @@ export function StackHistory({ stack }: { stack: string }) {
 }
 
 interface RevisionsProps {
-  readonly title: string;
   readonly answer: Answer<QueryResult<"history">>;
   readonly toAction: (revision: number) => Action;
 }
 
-function Revisions({ title, answer, toAction }: RevisionsProps) {
+function Revisions({ answer, toAction }: RevisionsProps) {
   return (
-    <Card title={title}>
+    <Card title="History">
       <Answered answer={answer}>
         {({ rows }) =>
           rows.length === 0 ? (
             <Empty icon="jobs" title="No revisions" />
           ) : (
             <ol className="entries">
-              {rows.map(
-                ({ number, createdAt, cause, outcome, changes, isCurrent, author, obstacle }) => (
-                  <li key={number}>
-                    <div>
-                      <div className="row">
-                        <h3>Revision {number}</h3>
-                        <span>
-                          {[cause, outcome, author && `by ${author}`].filter(Boolean).join(" · ")}
-                        </span>
-                        <Time at={createdAt} />
-                      </div>
-                      <pre className="muted">{changes}</pre>
-                      {obstacle && !isCurrent && (
-                        <p className="muted">Cannot be restored: {obstacle}</p>
-                      )}
-                    </div>
-                    {isCurrent ? (
-                      <Badge tone="busy" label="current" />
-                    ) : (
-                      !obstacle && (
-                        <ActionButton action={toAction(number)} label={`Roll back to ${number}`} />
-                      )
-                    )}
-                  </li>
-                ),
-              )}
+              {rows.map((row) => (
+                <Revision key={row.number} row={row} action={toAction(row.number)} />
+              ))}
             </ol>
           )
         }
       </Answered>
     </Card>
+  );
+}
+
+function Revision({ row, action }: { row: RevisionSummary; action: Action }) {
+  const { author, cause, changes, createdAt, isCurrent, number, obstacle, outcome } = row;
+  return (
+    <li className="managed">
+      <div>
+        <div className="row">
+          <h3>Revision {number}</h3>
+          <OutcomeBadge outcome={outcome} />
+          {isCurrent && <Badge tone="busy" label="current" />}
+        </div>
+        <p className="muted">
+          {capitalize(cause)} <Time at={createdAt} />
+          {author && ` by ${author}`}
+        </p>
+        <pre>{changes}</pre>
+        {obstacle && !isCurrent && <p className="muted">Cannot be restored: {obstacle}</p>}
+      </div>
+      {!isCurrent && !obstacle && <ActionButton action={action} label={`Roll back to ${number}`} />}
+    </li>
   );
 }
 

@@ -12,7 +12,7 @@ import { Parts, Sentence, toSentence, useAdvice } from "../components/advice.tsx
 import { ExternalLink } from "../components/external-link.tsx";
 import { Icon } from "../components/icon.tsx";
 import { Notice } from "../components/states.tsx";
-import { capitalize, type Tone } from "../components/status.tsx";
+import { Bar, capitalize, type Tone } from "../components/status.tsx";
 import type { Run } from "../data/apply.ts";
 import { ActionButton } from "./actions.tsx";
 import { Messages, Sentences } from "./plan-view.tsx";
@@ -103,9 +103,8 @@ function listFacts({ durationMs = 0, revision }: Verdict): readonly string[] {
 }
 
 function Rollout({ step: { pending, ready, service, state, text, wanted } }: { step: Replicas }) {
-  const share = wanted === 0 ? 1 : Math.min(1, ready / wanted);
   return (
-    <li data-tone={tones[state]}>
+    <li>
       <div className="step-head">
         <strong>{service}</strong>
         <span className="muted">
@@ -113,9 +112,7 @@ function Rollout({ step: { pending, ready, service, state, text, wanted } }: { s
           {state === "under-way" && ready === wanted && ", verifying"}
         </span>
       </div>
-      <div className="replica-bar">
-        <span style={{ width: `${share * 100}%` }} />
-      </div>
+      <Bar total={wanted || 1} segments={[{ tone: tones[state], value: wanted ? ready : 1 }]} />
       {pending.map(({ detail, node, state, task }) => (
         <p className="muted pending" key={task}>
           {task} is {state.toLowerCase()}
@@ -222,10 +219,9 @@ function Copy({ label, value }: NonNullable<Verdict["copy"]>) {
     <div className="copy">
       <label className="stack labeled grow">
         {label}
-        <textarea
-          className="field"
+        <input
+          className="field code"
           readOnly
-          rows={2}
           value={value}
           onFocus={({ target }) => target.select()}
         />

@@ -1,11 +1,10 @@
 import { type ReactNode, useMemo } from "react";
 import { healthOrder, type ServiceSummary } from "../../../../view-model/summaries.ts";
 import { formatTaskCount } from "../../../../view-model/task-count.ts";
-import { ImageName } from "../components/image-name.tsx";
 import { Empty } from "../components/states.tsx";
 import { HealthBadge, TaskBar } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { NameLink } from "../components/text.tsx";
+import { ImageName, NameLink } from "../components/text.tsx";
 import { useMirror } from "../data/live.ts";
 import { historyDelayMs, useUsage } from "../data/usage.ts";
 import { usageColumns } from "./usage-columns.tsx";
@@ -27,7 +26,7 @@ const leading: readonly Column<ServiceSummary>[] = [
   },
   {
     title: "Tasks",
-    width: "max(12%, 80px)",
+    width: "max(12%, 68px)",
     sortBy: ({ counts }) => counts.desired,
     cell: (row) => (
       <span className="measure">
@@ -40,14 +39,14 @@ const leading: readonly Column<ServiceSummary>[] = [
 const trailing: readonly Column<ServiceSummary>[] = [
   {
     title: "Image",
-    width: "17%",
+    width: "16%",
     from: "wide",
     sortBy: ({ image }) => image,
     cell: ({ image }) => <ImageName image={image} />,
   },
   {
     title: "Ports",
-    width: 176,
+    width: 156,
     from: "wide",
     cell: ({ ports }) => ports.join(", ").replaceAll("/tcp", "") || "–",
   },

@@ -1,19 +1,17 @@
 // The cards of stacks. They are drawn from the live rows at once, and one query then fills in all of them.
-import { type StackDetails, stackCardsMax } from "../../../../view-model/areas/inventory.ts";
+import type { ReactNode } from "react";
+import type { StackDetails } from "../../../../view-model/areas/inventory.ts";
 import type { StackSummary } from "../../../../view-model/summaries.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { ExternalLink } from "../components/external-link.tsx";
-import { ImageName } from "../components/image-name.tsx";
-import { Badge, HealthBadge, type Tone } from "../components/status.tsx";
-import { plural, Time } from "../components/text.tsx";
+import { Badge, HealthBadge, OutcomeBadge } from "../components/status.tsx";
+import { ImageName, plural, Time } from "../components/text.tsx";
 import { judgeBackup, worstFirst } from "../data/backups.ts";
 import { useRows } from "../data/live.ts";
 import { byHealth } from "../data/order.ts";
 import { useQuery } from "../data/query.ts";
 import { href, stackHref } from "../location.ts";
 import { ActionButton } from "./actions.tsx";
-
-const outcomeTones: Readonly<Record<string, Tone>> = { "in progress": "busy", failed: "error" };
 
 /** The stacks that need attention come first, and the stopped ones last. */
 export function useStacks(): readonly StackSummary[] {
@@ -22,12 +20,13 @@ export function useStacks(): readonly StackSummary[] {
 }
 
 /** Renders nothing without stacks. */
-export function StackCards({ limit = stackCardsMax }: { limit?: number }) {
+export function StackCards({ limit }: { limit: number }) {
   const all = useStacks();
-  const stacks = all.slice(0, Math.min(limit, stackCardsMax));
+  const stacks = all.slice(0, limit);
   if (stacks.length === 0) return null;
   return (
     <>
+      <h2 className="section-title">Stacks</h2>
       <StackGrid stacks={stacks} />
       {all.length > stacks.length && (
         <a className="button more-stacks" href={href("stacks")}>
@@ -83,9 +82,16 @@ export function StackGrid({ stacks }: { stacks: readonly StackSummary[] }) {
 }
 
 /** Has the same lines while it loads, so that nothing moves when the answer arrives. */
-export function StackFacts({ details }: { details: StackDetails | undefined }) {
+export function StackFacts({
+  children,
+  details,
+}: {
+  children?: ReactNode;
+  details: StackDetails | undefined;
+}) {
   return (
     <dl className="facts">
+      {children}
       <dt>Version</dt>
       <dd>{details && <ImageName image={details.image} />}</dd>
       <dt>Deployed</dt>
@@ -105,9 +111,7 @@ function LastDeployment({ deployment, name }: StackDetails) {
         <Time at={createdAt} />
         {author && ` by ${author}`}
       </span>
-      {outcome !== "deployed" && (
-        <Badge tone={outcomeTones[outcome] ?? "warning"} label={outcome} />
-      )}
+      <OutcomeBadge outcome={outcome} />
     </a>
   );
 }

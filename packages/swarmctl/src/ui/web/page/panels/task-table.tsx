@@ -1,11 +1,10 @@
 import { memo, useMemo } from "react";
 import type { TaskSummary } from "../../../../view-model/summaries.ts";
-import { ImageName } from "../components/image-name.tsx";
 import { Card, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge, phaseTones } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { NameLink, Reference, Time } from "../components/text.tsx";
+import { ImageName, NameLink, Reference, Time } from "../components/text.tsx";
 import { useLive, useTasks } from "../data/live.ts";
 import { filterRows } from "../data/order.ts";
 import { historyDelayMs, useUsage } from "../data/usage.ts";
@@ -25,14 +24,22 @@ const leading: readonly Column<TaskSummary>[] = [
   },
 ];
 const counterparts: Readonly<Record<"service" | "node", Column<TaskSummary>>> = {
-  service: { title: "Node", cell: ({ nodeId }) => <Reference to="nodes" id={nodeId} /> },
-  node: { title: "Service", cell: ({ serviceId }) => <Reference to="services" id={serviceId} /> },
+  service: {
+    title: "Node",
+    width: "max(11%, 104px)",
+    cell: ({ nodeId }) => <Reference to="nodes" id={nodeId} />,
+  },
+  node: {
+    title: "Service",
+    from: "medium",
+    cell: ({ serviceId }) => <Reference to="services" id={serviceId} />,
+  },
 };
 const trailing: readonly Column<TaskSummary>[] = [
   {
     title: "Image",
     from: "wide",
-    width: "19%",
+    width: "15%",
     cell: ({ image, isOutdated }) => (
       <ImageName image={image} note={isOutdated ? " (outdated)" : ""} />
     ),
@@ -44,7 +51,7 @@ const trailing: readonly Column<TaskSummary>[] = [
     sortBy: ({ changedAt }) => changedAt,
     cell: ({ changedAt }) => <Time at={changedAt} />,
   },
-  { title: "Error", from: "wide", width: "19%", cell: ({ error }) => error || "–" },
+  { title: "Error", from: "wide", width: "17%", cell: ({ error }) => error || "–" },
 ];
 
 export function TaskBadge({ task: { phase, state } }: { task: TaskSummary }) {

@@ -65,7 +65,7 @@ export function Terminal({ taskId, container, exit, onEnd }: TerminalProps) {
   }, [session, taskId, container, exit, onEnd]);
   return (
     <>
-      <div className="caption row console-help">
+      <div className="caption row spread">
         <label className="row">
           <input type="checkbox" onChange={({ target }) => setScreenReaderMode(target.checked)} />
           Screen reader mode

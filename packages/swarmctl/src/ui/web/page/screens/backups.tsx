@@ -30,6 +30,7 @@ const backupColumns: readonly Column<BackupSummary>[] = [
   { title: "Service", sortBy: ({ name }) => name, cell: ({ name }) => <Source name={name} /> },
   {
     title: "Saved",
+    width: 124,
     sortBy: ({ createdAt }) => createdAt,
     cell: ({ createdAt }) => <Time at={createdAt} />,
   },
@@ -40,12 +41,12 @@ const backupColumns: readonly Column<BackupSummary>[] = [
     sortBy: ({ bytes }) => bytes,
     cell: ({ bytes }) => (bytes ? formatBytes(bytes) : "–"),
   },
-  { title: "ID", from: "medium", cell: ({ id }) => <code>{id}</code> },
+  { title: "ID", width: 124, from: "medium", cell: ({ id }) => <code>{id}</code> },
   { title: "Method", width: 110, from: "medium", cell: ({ method }) => method },
   { title: "Notes", from: "wide", cell: ({ marks }) => marks.join(", ") || "–" },
   {
     title: "Action",
-    width: 104,
+    width: 96,
     cell: ({ id: backupId, name }) =>
       isService(name) && (
         <ActionButton action={{ kind: "restore", name, backupId }} of={`backup ${backupId}`} />
@@ -150,7 +151,7 @@ function Statuses({
 function Status({ row, isEnabled }: { row: BackupStatusSummary; isEnabled: boolean }) {
   const { name } = row;
   return (
-    <li className="actionable">
+    <li className="managed">
       <div>
         <div className="row">
           <h3>

@@ -16,7 +16,7 @@ import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge, capitalize, type Tone } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
-import { NameLink, Reference, Time } from "../components/text.tsx";
+import { CellName, NameLink, Reference, Time } from "../components/text.tsx";
 import { useMirror } from "../data/live.ts";
 import { byName, filterRows } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
@@ -46,7 +46,12 @@ const jobColumns: readonly Column<JobSummary>[] = [
     from: "medium",
     cell: ({ schedule }) => (schedule ? <code>{schedule}</code> : "–"),
   },
-  { title: "Last run", sortBy: ({ lastAt }) => lastAt, cell: ({ lastAt }) => <Time at={lastAt} /> },
+  {
+    title: "Last run",
+    width: 128,
+    sortBy: ({ lastAt }) => lastAt,
+    cell: ({ lastAt }) => <Time at={lastAt} />,
+  },
   {
     title: "Next run",
     from: "medium",
@@ -64,7 +69,7 @@ export const routeColumns: readonly Column<RouteSummary>[] = [
   },
   {
     title: "Service",
-    width: "25%",
+    from: "medium",
     sortBy: ({ serviceName }) => serviceName,
     cell: ({ serviceId, serviceName }) => (
       <Reference to="services" id={serviceId} fallback={serviceName} />
@@ -97,33 +102,41 @@ export const routeColumns: readonly Column<RouteSummary>[] = [
 ];
 
 const volumeColumns: readonly Column<VolumeSummary>[] = [
-  { title: "Volume", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  { title: "Volume", sortBy: ({ name }) => name, cell: ({ name }) => <CellName name={name} /> },
   {
     title: "Nodes",
-    cell: ({ nodeIds }) => (
-      <span className="measure">
-        {nodeIds.map((id) => (
-          <Reference key={id} to="nodes" id={id} />
-        ))}
-      </span>
-    ),
+    width: "12%",
+    from: "medium",
+    cell: ({ nodeIds }) => <References to="nodes" ids={nodeIds} />,
   },
-  { title: "Copy", sortBy: ({ copy }) => copy, cell: ({ copy }) => copy },
-  { title: "Last used", from: "medium", cell: ({ lastUse }) => lastUse },
+  {
+    title: "Copy",
+    width: 92,
+    sortBy: ({ copy }) => copy,
+    cell: ({ copy }) => capitalize(copy) || "–",
+  },
+  {
+    title: "Last used",
+    width: 128,
+    from: "wide",
+    cell: ({ lastUse }) => <span title={lastUse}>{lastUse.replace(/ by .*/, "") || "–"}</span>,
+  },
   {
     title: "Status",
+    width: 84,
     from: "medium",
     sortBy: ({ status }) => status,
     cell: ({ status }) => capitalize(status),
   },
   {
     title: "Size",
-    width: 96,
+    width: 80,
     sortBy: ({ bytes }) => bytes ?? -1,
     cell: ({ bytes }) => (bytes === undefined ? "–" : formatBytes(bytes)),
   },
   {
     title: "Driver",
+    width: "9%",
     from: "wide",
     cell: ({ driver, scope }) => (scope === "cluster" ? `${driver} (cluster)` : driver),
   },
@@ -131,11 +144,11 @@ const volumeColumns: readonly Column<VolumeSummary>[] = [
 ];
 
 const resourceColumns: readonly Column<ResourceSummary>[] = [
-  { title: "Name", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  { title: "Name", sortBy: ({ name }) => name, cell: ({ name }) => <CellName name={name} /> },
   {
     title: "Used by",
     sortBy: ({ serviceIds }) => serviceIds.length,
-    cell: ({ serviceIds }) => <Users ids={serviceIds} />,
+    cell: ({ serviceIds }) => <References to="services" ids={serviceIds} />,
   },
   {
     title: "Stack",
@@ -190,19 +203,23 @@ const networkColumns: readonly Column<NetworkSummary>[] = [
   },
 ];
 
-/** A row has one line, so the tooltip names the services that do not fit. */
-function Users({ ids }: { ids: readonly string[] }) {
-  const names = useMirror(({ services }) =>
-    ids.map((id) => services.rows.get(id)?.name ?? id).join(", "),
+/** A row has one line, so the tooltip names the objects that do not fit. */
+function References({ to, ids }: { to: "nodes" | "services"; ids: readonly string[] }) {
+  const names = useMirror((mirror) =>
+    ids.map((id) => mirror[to].rows.get(id)?.name ?? id).join(", "),
   );
   if (ids.length === 0) return "–";
   return (
     <span title={names}>
-      {ids.length > 2 && <span className="muted">{ids.length} services: </span>}
+      {ids.length > 2 && (
+        <span className="muted">
+          {ids.length} {to}:{" "}
+        </span>
+      )}
       {ids.map((id, index) => (
         <Fragment key={id}>
           {index > 0 && ", "}
-          <Reference to="services" id={id} />
+          <Reference to={to} id={id} />
         </Fragment>
       ))}
     </span>

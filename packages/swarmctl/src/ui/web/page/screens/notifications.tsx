@@ -4,7 +4,7 @@ import { Answered } from "../components/answer.tsx";
 import { Card, PageHead } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge } from "../components/status.tsx";
-import { Time } from "../components/text.tsx";
+import { formatDate } from "../components/text.tsx";
 import { useQuery } from "../data/query.ts";
 import { ActionButton } from "../panels/actions.tsx";
 
@@ -50,16 +50,11 @@ function Receiver({ createdBy, error, facts, format, name, since, state }: Recei
           {[format, ...facts, `added by ${createdBy || "an unknown user"}`].join(" · ")}
         </p>
         <p className="muted">
-          {state === "new" ? (
-            "No problem has been reported yet"
-          ) : (
-            <>
-              {isFailing
-                ? `The last delivery failed: ${error}. Failing`
-                : "The last delivery succeeded. Working"}{" "}
-              since <Time at={since} />
-            </>
-          )}
+          {state === "new" && "No problem has been reported yet."}
+          {state !== "new" &&
+            (isFailing
+              ? `The last delivery failed: ${error}. Failing since ${formatDate(since)}.`
+              : `The last delivery succeeded. Working since ${formatDate(since)}.`)}
         </p>
       </div>
       <span className="row">

@@ -36,9 +36,8 @@ export function Overview() {
     <>
       <PageHead title="Overview" badge={isCalm && <Badge tone="ok" label="No problems" />} />
       <Incidents />
-      <NextSteps />
-      {hasStacks && <h2 className="section-title">Stacks</h2>}
       <StackCards limit={stacksMax} />
+      <NextSteps />
       <LooseServices title={hasStacks ? "Services outside stacks" : "Services"} />
       <h2 className="section-title">Swarm</h2>
       <div className="card figures">

@@ -92,6 +92,7 @@ export function Stack({ id, tab }: { id: string; tab: string }) {
         parent={<a href={href("stacks")}>Stacks</a>}
         badge={<HealthBadge health={health} />}
       >
+        <ActionButton action={{ kind: "remove-stack", name }} />
         {mayEdit && (
           <a className="button primary" href={`${stackHref(name)}/edit`}>
             Edit
@@ -107,9 +108,6 @@ export function Stack({ id, tab }: { id: string; tab: string }) {
             <ServiceTable services={services} />
           </Card>
           <VariablesCard stack={name} />
-          <div className="row end">
-            <ActionButton action={{ kind: "remove-stack", name }} />
-          </div>
         </>
       )}
       {tab === "logs" && <Logs kind="stack" id={name} />}
@@ -130,13 +128,23 @@ function Release({ stack, services }: Pick<Parts, "services"> & { stack: StackSu
   const { failure, value } = useStackDetails([stack]);
   const [details] = value?.rows ?? [];
   const { outdated = [] } = details ?? {};
-  const mayUpdate = useRight("services");
   const changing = services.filter(({ health }) => health === "starting" || health === "updating");
   return (
-    <section className="card" aria-label="Release">
+    <Card
+      title="Release"
+      tools={
+        <>
+          {outdated.length > 0 && <span className="muted">Newer for {outdated.join(", ")}</span>}
+          <ActionButton
+            action={{ kind: "update-images", stack: stack.name }}
+            label={outdated.length > 0 ? "Update images" : "Check for newer images"}
+          />
+        </>
+      }
+    >
       {failure && <FailureNotice failure={failure} tone="warning" />}
       <div className="card-body release">
-        <dl className="facts">
+        <StackFacts details={details}>
           <dt>Address</dt>
           <dd>
             {details?.urls.length === 0 && (
@@ -148,25 +156,12 @@ function Release({ stack, services }: Pick<Parts, "services"> & { stack: StackSu
               </p>
             ))}
           </dd>
-          {mayUpdate && (
-            <>
-              <dt>Images</dt>
-              <dd className="row">
-                {outdated.length > 0 && `Newer for ${outdated.join(", ")}`}
-                <ActionButton
-                  action={{ kind: "update-images", stack: stack.name }}
-                  label={outdated.length > 0 ? "Update images" : "Check for newer images"}
-                />
-              </dd>
-            </>
-          )}
-        </dl>
-        <StackFacts details={details} />
+        </StackFacts>
         {changing.map((service) => (
           <Progress key={service.id} service={service} />
         ))}
       </div>
-    </section>
+    </Card>
   );
 }
 
