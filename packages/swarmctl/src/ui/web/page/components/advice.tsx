@@ -87,7 +87,9 @@ export function Sentence({ text }: { text: string }) {
     [mirror.services, mirror.stacks, mirror.nodes].some(({ rows }) =>
       [...rows.values()].some(({ name }) => name === word),
     );
-  return <Advice text={toSentence(text, !isName)} />;
+  // The page shows tasks by name, so an ID would match nothing on it.
+  const named = text.replace(/(?<=task )[a-z0-9]{25}\b/gi, (id) => mirror.tasks.rows.get(id)?.name ?? id);
+  return <Advice text={toSentence(named, !isName)} />;
 }
 
 export function toSentence(clause: string, isCapitalized: boolean): string {

@@ -57,7 +57,8 @@ export function ActionFields({ initial, onChange }: FieldsProps) {
             onChange={({ target }) => onChange({ ...initial, movesVolumes: target.checked })}
           />
           <span>
-            Move volumes (--move-volumes). <span className="muted">Each task stops while its data is copied.</span>
+            Move volumes (--move-volumes).{" "}
+            <span className="muted">Each task stops while its data is copied.</span>
           </span>
         </label>
       );

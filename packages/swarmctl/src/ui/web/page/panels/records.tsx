@@ -143,7 +143,7 @@ function Revision({ row, action }: { row: RevisionSummary; action: Action }) {
           {isCurrent && <Badge tone="busy" label="current" />}
         </div>
         <p className="muted">
-          {capitalize(cause)} <Time at={createdAt} />
+          {capitalize(cause)} · <Time at={createdAt} />
           {author && ` by ${author}`}
         </p>
         <pre>{changes}</pre>

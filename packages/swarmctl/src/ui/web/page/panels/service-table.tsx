@@ -20,13 +20,13 @@ const leading: readonly Column<ServiceSummary>[] = [
   },
   {
     title: "Status",
-    width: 116,
+    width: 112,
     sortBy: ({ health }) => healthOrder.indexOf(health),
     cell: ({ health }) => <HealthBadge health={health} />,
   },
   {
     title: "Tasks",
-    width: "max(12%, 68px)",
+    width: "max(10.5%, 68px)",
     sortBy: ({ counts }) => counts.desired,
     cell: (row) => (
       <span className="measure">
@@ -39,14 +39,14 @@ const leading: readonly Column<ServiceSummary>[] = [
 const trailing: readonly Column<ServiceSummary>[] = [
   {
     title: "Image",
-    width: "16%",
+    width: "15%",
     from: "wide",
     sortBy: ({ image }) => image,
     cell: ({ image }) => <ImageName image={image} />,
   },
   {
     title: "Ports",
-    width: 156,
+    width: 166,
     from: "wide",
     cell: ({ ports }) => ports.join(", ").replaceAll("/tcp", "") || "–",
   },

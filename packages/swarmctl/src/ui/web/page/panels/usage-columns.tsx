@@ -13,7 +13,7 @@ export function usageColumns(
   return [
     {
       title: "CPU",
-      width: trends ? 136 : 76,
+      width: trends ? 126 : 76,
       from: "medium",
       sortBy: ({ id }) => latest(id)?.cpuCores ?? -1,
       cell: ({ id }) => {
@@ -31,7 +31,7 @@ export function usageColumns(
     },
     {
       title: "Memory",
-      width: 96,
+      width: 88,
       from: "medium",
       sortBy: ({ id }) => latest(id)?.memoryBytes ?? -1,
       cell: ({ id }) => {

@@ -5,6 +5,7 @@ import type {
   RolloutSummary,
   ServiceSummary,
 } from "../../../../view-model/summaries.ts";
+import { Sentence } from "../components/advice.tsx";
 import { ExternalLink } from "../components/external-link.tsx";
 import { Card, Facts, PageHead, Tabs } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
@@ -225,7 +226,7 @@ function Rollout({ service: { counts, mode, name, rollout } }: { service: Servic
             />
           </>
         )}
-        <p className="muted">{capitalize(rollout?.message ?? "no update is in progress")}</p>
+        <p className="muted"><Sentence text={rollout?.message || "no update is in progress"} /></p>
       </div>
     </Card>
   );
