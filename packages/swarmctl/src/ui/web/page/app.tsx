@@ -1,8 +1,10 @@
 // Chooses the screen from the state of the connection and the location.
 import { Suspense, useDeferredValue, useEffect } from "react";
+import { isAdmin } from "../../../view-model/rights.ts";
 import { AdviceButton } from "./components/advice.tsx";
 import { ErrorBoundary, onDemand } from "./components/error-boundary.tsx";
-import { Loading, Notice, Standalone } from "./components/states.tsx";
+import { PageHead } from "./components/layout.tsx";
+import { Empty, Loading, Notice, Standalone } from "./components/states.tsx";
 import { capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
@@ -12,7 +14,7 @@ import { ActionScope } from "./panels/action-scope.tsx";
 import { ActionButton } from "./panels/actions.tsx";
 import { NotFound } from "./screens/not-found.tsx";
 import { Overview } from "./screens/overview.tsx";
-import { toEntry } from "./sections.ts";
+import { sections, toEntry } from "./sections.ts";
 import { Sidebar, Subsections } from "./sidebar.tsx";
 
 // Only the overview is part of the first paint.
@@ -109,6 +111,11 @@ function Screen({ section, id, tab }: Location) {
     focusHeading();
     scrollTo(0, 0);
   }, []);
+  const { session } = useLive();
+  const seesAll = useMirror(() => isAdmin(session.info ?? {}));
+  // The leader would refuse the screen's requests, and record each refusal in the audit log.
+  if (!seesAll && sections.some(({ isForAdmins, name }) => isForAdmins && name === section))
+    return <ForAdmins title={capitalize(section)} />;
   switch (section) {
     case "overview":
       return <Overview />;
@@ -148,4 +155,13 @@ function Screen({ section, id, tab }: Location) {
     default:
       return <NotFound kind="page" />;
   }
+}
+
+function ForAdmins({ title }: { title: string }) {
+  return (
+    <>
+      <PageHead title={title} />
+      <Empty icon="secrets" title="Only administrators can open this screen" />
+    </>
+  );
 }

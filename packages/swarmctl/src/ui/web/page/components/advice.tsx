@@ -88,7 +88,10 @@ export function Sentence({ text }: { text: string }) {
       [...rows.values()].some(({ name }) => name === word),
     );
   // The page shows tasks by name, so an ID would match nothing on it.
-  const named = text.replace(/(?<=task )[a-z0-9]{25}\b/gi, (id) => mirror.tasks.rows.get(id)?.name ?? id);
+  const named = text.replace(
+    /(?<=task )[a-z0-9]{25}\b/gi,
+    (id) => mirror.tasks.rows.get(id)?.name ?? id,
+  );
   return <Advice text={toSentence(named, !isName)} />;
 }
 

@@ -113,11 +113,15 @@ function Foot({ answer, label, onClose, onPlan, run }: FootProps) {
   // After a rollout has failed, the same change would fail again.
   const canRepeat = failure && !failure.isHarmless && stepsOf(steps, "replicas").length === 0;
   const canConfirm = !run && !failure;
-  // The button that had the focus is gone.
+  const hasRun = run !== undefined;
+  // The inputs and the confirm button are gone. Later steps leave the focus where the user has put it.
   useEffect(() => {
-    if (document.activeElement === document.body || run)
-      close.current?.focus({ preventScroll: true });
-  }, [run]);
+    if (hasRun) close.current?.focus({ preventScroll: true });
+  }, [hasRun]);
+  // "Show plan" and "Plan again" lose the focus when they are used.
+  useEffect(() => {
+    if (document.activeElement === document.body) close.current?.focus({ preventScroll: true });
+  });
   return (
     <div className="dialog-foot">
       <button type="button" className="button" ref={close} onClick={onClose}>

@@ -102,7 +102,8 @@ const Incident = memo(function Incident(props: { problem: Problem; showsLog: boo
         <Links problem={problem} />
       </div>
       {others.length > 0 && (
-        <details>
+        // Without a button, the way out may be among the other causes.
+        <details open={!button}>
           <summary className="muted">
             {others.length === 1 ? "1 more cause" : `${others.length} more causes`}
           </summary>

@@ -226,7 +226,9 @@ function Rollout({ service: { counts, mode, name, rollout } }: { service: Servic
             />
           </>
         )}
-        <p className="muted"><Sentence text={rollout?.message || "no update is in progress"} /></p>
+        <p className="muted">
+          <Sentence text={rollout?.message || "no update is in progress"} />
+        </p>
       </div>
     </Card>
   );
