@@ -298,6 +298,26 @@ test("a service that changes after the plan's last check stops the deployment", 
   expect(output).toContain("was modified after the plan was made");
 });
 
+test("an edit that needs the project's directory is not passed off as deployed", async () => {
+  const toText = (path: string) =>
+    toCompose({ ...web, secrets: ["s"] }, { secrets: { s: { file: path } } });
+  const world = await start({ "compose.yaml": toText("s.txt"), "s.txt": "from-file" });
+  expect(await inPage(world, deploy(file(toText("new.txt"))))).toContain(
+    "secrets.s.file has no effect",
+  );
+});
+
+test("errors speak of merge markers and of the editor's options", async () => {
+  const world = await start();
+  const marked = "services:\n<<<<<<< yours\n  a: {}\n=======\n  b: {}\n>>>>>>> ann\n";
+  expect(await inPage(world, lint(file(marked)))).toMatch(/"line":2,.*merge conflict/);
+  const renamed = toCompose({ volumes: ["v:/v"] }, { volumes: { v: {} } });
+  await world.ctl("stack deploy shop", { files: { "compose.yaml": renamed } });
+  const output = await inPage(world, deploy(file(renamed.replace('"web"', '"app"'))));
+  expect(output).toContain("Remove what is no longer in the files");
+  expect(output).not.toContain("--prune");
+});
+
 test("lint lists every missing variable, and reads no stored value", async () => {
   const world = await start();
   const more = { ports: ["${KEY}"], user: "${A}:${B}", hostname: "${E}${C:?}", secrets: ["s"] };

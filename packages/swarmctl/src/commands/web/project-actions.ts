@@ -11,9 +11,10 @@ import { formatPlan } from "../../stack/plan/format-plan.ts";
 import { withPreparedStack } from "../../stack/prepare.ts";
 import { listVersions } from "../../stack/present.ts";
 import { findBaseAfter } from "../../stack/stored/edit-project.ts";
+import { describeIneffective } from "../../stack/stored/plan-edits.ts";
 import { describeUndeployed } from "../../stack/stored/undeployed.ts";
 import { type Change, stalePlan } from "../../ui/session/changes.ts";
-import type { ProjectAction } from "../../view-model/areas/project.ts";
+import { type ProjectAction, pruneLabel } from "../../view-model/areas/project.ts";
 import type { Failure } from "../../view-model/session.ts";
 import { deployStack, listPlannedSpecs, listRemoved, showPlan } from "../stack/deploy.ts";
 import { runConfined } from "./run-command.ts";
@@ -32,7 +33,7 @@ export async function prepareProjectAction(
       remedy: "ask an administrator",
     });
   const prepared = await planEdits(context, action);
-  const { losses, reverts } = await runConfined(context, {}, (own) =>
+  const { losses, reverts } = await runInEditor(context, (own) =>
     showPlan(own, { prune: prunes, dryRun: true }, prepared),
   );
   const resolved = identify(prepared);
@@ -48,7 +49,7 @@ export async function prepareProjectAction(
     noun,
     resolved,
     async plan() {
-      if (!edits.isPasted) await reportUndeployed(context, action, prepared, isEdited);
+      if (!edits.isPasted) await reportSurprises(context, action, prepared, isEdited);
       return "Applies this plan, and waits for the services";
     },
     apply: () => deploy(context, { ...action, message }, resolved),
@@ -61,9 +62,7 @@ function planEdits(
   { edits, prunes: prune, stack: name }: ProjectAction,
 ): Promise<Prepared> {
   const flags = { edits, prune, dryRun: true };
-  return runConfined(context, {}, (own) =>
-    withPreparedStack(own, { flags, name }, async (it) => it),
-  );
+  return runInEditor(context, (own) => withPreparedStack(own, { flags, name }, async (it) => it));
 }
 
 /** The plan's text has no digest for the image of a new service. */
@@ -76,14 +75,15 @@ function identify(prepared: Prepared): string {
   );
 }
 
-/** Whoever changes one setting does not expect others to change with it. */
-async function reportUndeployed(
+/** Whoever changes one setting expects it to take effect, and no other to change with it. */
+async function reportSurprises(
   context: CommandContext,
   action: ProjectAction,
   prepared: Prepared,
   isEdited: boolean,
 ): Promise<void> {
-  if (prepared.plan.services.every(({ kind }) => kind === "keep")) return;
+  const isUnchanged = prepared.plan.services.every(({ kind }) => kind === "keep");
+  if (isUnchanged && action.edits.files.length === 0) return;
   const edits = { ...action.edits, files: [], variables: [] };
   const silent = { ...context, report: () => undefined };
   const unedited = isEdited
@@ -92,7 +92,10 @@ async function reportUndeployed(
   const text = "cannot tell which of these changes are yours, and which were already stored";
   context.report(
     unedited
-      ? describeUndeployed(prepared, unedited.plan)
+      ? [
+          ...describeUndeployed(prepared, unedited.plan),
+          ...describeIneffective(prepared.input.stack, unedited.input.stack),
+        ]
       : { kind: "warning", text, remedy: "review each of them" },
   );
 }
@@ -108,7 +111,7 @@ async function deploy(
     if (identify(prepared) !== confirmed) throw stalePlan(noun);
   };
   try {
-    await runConfined(context, {}, (own) => deployStack(own, stack, flags, review));
+    await runInEditor(context, (own) => deployStack(own, stack, flags, review));
   } catch (error) {
     // After any other error, the latest revision may be somebody else's.
     if (!(error instanceof CliError && ["not-converged", "rolled-back"].includes(error.kind)))
@@ -117,4 +120,30 @@ async function deploy(
     const failure: Failure = { ...error.parts, base };
     throw new CliError(error.kind, failure, { cause: error.cause });
   }
+}
+
+/** The remedies of a deployment name its flags, of which the editor has only one. */
+async function runInEditor<Result>(
+  context: CommandContext,
+  work: (context: CommandContext) => Promise<Result>,
+): Promise<Result> {
+  const report: CommandContext["report"] = (steps) =>
+    context.report(
+      [steps]
+        .flat()
+        .map((it) =>
+          "remedy" in it && it.remedy ? { ...it, remedy: explainFlags(it.remedy) } : it,
+        ),
+    );
+  return await runConfined({ ...context, report }, {}, work).catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    const remedy = explainFlags(error.parts.remedy);
+    throw new CliError(error.kind, { ...error.parts, remedy }, { cause: error.cause });
+  });
+}
+
+function explainFlags(remedy: string): string {
+  const text = remedy.replace(/(?<=(?:with|add) )--prune/g, `the option "${pruneLabel}"`);
+  const [flag] = /(?<=(?:with|add|use) )--(?:home|lenient|upload-binds)/.exec(text) ?? [];
+  return flag ? `${text}; for ${flag}, deploy from the project's directory` : text;
 }

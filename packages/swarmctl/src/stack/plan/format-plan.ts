@@ -1,4 +1,6 @@
 // Formats a plan, with one line per change.
+import { readPolicy } from "@swarmkit/spec/policies";
+import { preDeployPolicy } from "@swarmkit/spec/releases";
 import { toPrintable } from "../../format/printable.ts";
 import { toNewService, toServiceChange } from "../../operations/diff/service-change.ts";
 import type { ChangeStep, Step } from "../../view-model/steps.ts";
@@ -74,7 +76,8 @@ function toStep(step: ServiceStep): readonly ChangeStep[] {
   const { fields, replacesTasks } = step.changes;
   // The planner knows of changes that the specs do not show, such as new registry credentials.
   const remark = change.fields?.length ? "" : fields.join(", ");
-  return [{ ...change, remark: replacesTasks ? "replaces tasks" : remark }];
+  const hook = readPolicy(preDeployPolicy, step.spec) ? "runs its pre-deploy hook, then " : "";
+  return [{ ...change, remark: replacesTasks ? `${hook}replaces tasks` : remark }];
 }
 
 export function formatLines(lines: readonly Line[]): string {

@@ -3,6 +3,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { nameSome } from "@swarmkit/spec/parse";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
 import type { CommandContext, Judge } from "../../operations/command/context.ts";
@@ -29,6 +30,8 @@ interface Release {
 
 interface Result {
   readonly revision?: number | undefined;
+  /** The services whose canaries wait to be promoted. */
+  readonly awaitingIds?: readonly string[];
   readonly isHeld?: boolean;
   readonly urls?: readonly string[];
 }
@@ -62,6 +65,7 @@ export function reportRelease(
     const loading =
       !failure || knownEnds.includes(failure) ? loadResult(context, release) : undefined;
     const {
+      awaitingIds = [],
       isHeld,
       revision,
       urls = [],
@@ -79,7 +83,12 @@ export function reportRelease(
       return ["ok", `${only ? "Service" : "Stack"} ${name} is up to date`];
     };
     const [tone, text] = describe();
-    return { ...base, tone, text, revision, links: failure ? [] : urls };
+    const [serviceId, another] = failure ? [] : awaitingIds;
+    const next =
+      serviceId &&
+      !another &&
+      ({ label: "Promote", action: { kind: "promote", serviceId } } as const);
+    return { ...base, tone, text, revision, links: failure ? [] : urls, ...(next && { next }) };
   };
   if (!quiet && !dryRun) context.conclude?.(judge);
   return (begun) => {
@@ -102,6 +111,7 @@ async function loadResult(context: CommandContext, { only, stack }: Release): Pr
   return {
     revision: isCurrent ? latest.number : undefined,
     isHeld: hasHeldService({ ...present, services }, stack),
+    awaitingIds: services.filter((it) => findHoldReason(it) === "promotion").map(({ id }) => id),
     urls: await findUrls(context, services, present),
   };
 }

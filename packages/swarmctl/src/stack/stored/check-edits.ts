@@ -8,7 +8,7 @@ import { readStackFiles } from "../load/load-files.ts";
 import { unfoldStack } from "../plan/pod-parts.ts";
 import { noDirectory } from "./edit-project.ts";
 import { withoutBuildSecrets } from "./kept-parts.ts";
-import { confineToFiles, RecordedFiles, toFileFlags } from "./project-sources.ts";
+import { confineToFiles, nameIn, RecordedFiles, toFileFlags } from "./project-sources.ts";
 
 /** A short file can use one large variable many times, and all users share the web server's memory. */
 const dataLengthMax = 8 * 2 ** 20;
@@ -49,7 +49,9 @@ export async function checkEdits(
     ))
       problems.refuse(place, needsDirectory(`the mount of ${written}`, "use a named volume"));
   if (stack) checkParts(stack, project, problems);
-  const all = problems.all.map((it) => (it.variable ? explainUnset(it, isPasted) : it));
+  const all = problems.all.map((it) =>
+    it.variable ? explainUnset(it, isPasted) : loaded ? it : explainMarkers(it, project),
+  );
   return { problems: all, stack, paths: recorded.composePaths };
 }
 
@@ -83,4 +85,23 @@ function explainUnset(problem: Problem, isPasted: boolean): Problem {
   const remedy = `add it to the variables, or give it a default as in \${${problem.variable}:-…}`;
   if (!isPasted) return { ...problem, remedy };
   return { ...problem, kind: "error", why: "it has no default", remedy };
+}
+
+/** To the loader, the markers of a merge are only invalid YAML. */
+function explainMarkers(problem: Problem, { directory, files }: ProjectFiles): Problem {
+  const { kind, place } = problem;
+  if (kind !== "error" || place === undefined) return problem;
+  const file = files.find(({ path }) => [place.file, nameIn(directory, place.file)].includes(path));
+  const lines = Buffer.from(file?.data ?? [])
+    .toString()
+    .split("\n");
+  const at = lines.findIndex((line) => /^(?:<{7} |={7}\r?$|>{7} )/.test(line));
+  if (at === -1) return problem;
+  return {
+    kind,
+    place: { ...place, line: at + 1, column: 1 },
+    what: "the file has a merge conflict",
+    why: "you and somebody else have changed the same lines",
+    remedy: "keep the lines that you want, and delete the lines with <<<<<<<, ======= and >>>>>>>",
+  };
 }

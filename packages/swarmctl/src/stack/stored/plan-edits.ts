@@ -1,10 +1,13 @@
 // Decides which edits a deployment stores, and says so in its plan.
 
 import type { ProjectVariable } from "@swarmkit/proto/types";
+import { isEqual } from "@swarmkit/spec";
+import type { Stack } from "@swarmkit/spec/compose";
 import { nameSome } from "@swarmkit/spec/parse";
 import type { CommandContext } from "../../operations/command/context.ts";
-import type { ChangeStep, FieldChange } from "../../view-model/steps.ts";
+import type { ChangeStep, FieldChange, Message } from "../../view-model/steps.ts";
 import type { PlanInput } from "../plan/plan.ts";
+import { unfoldStack } from "../plan/pod-parts.ts";
 import { findSet, keyOf } from "./edit-project.ts";
 import { listBuiltImages } from "./kept-parts.ts";
 import type { OpenProject } from "./open-project.ts";
@@ -69,4 +72,25 @@ export function reportEdits(
     inform(
       `This deployment has only the rights of ${authority.limit.writers.join(" and ")}, who wrote a part of the project`,
     );
+}
+
+/** The swarm has neither build contexts nor the files of secrets, so it keeps what was made from them. */
+export function describeIneffective(edited: Stack, stored: Stack): readonly Message[] {
+  const list = (stack: Stack): ReadonlyMap<string, unknown> =>
+    new Map<string, unknown>([
+      ...unfoldStack(stack).services.flatMap(({ build, key }) =>
+        build ? [[`services.${key}.build`, [build.words, build.input]] as const] : [],
+      ),
+      ...stack.secrets.flatMap(({ key, source }) =>
+        source.kind === "file" ? [[`secrets.${key}.file`, source.path] as const] : [],
+      ),
+    ]);
+  const before = list(stored);
+  return [...list(edited)]
+    .filter(([key, value]) => !isEqual(before.get(key), value))
+    .map(([key]) => ({
+      kind: "warning",
+      text: `your change to ${key} has no effect, because the swarm does not have the files that it needs`,
+      remedy: "make the change in the project's directory, and deploy from there",
+    }));
 }

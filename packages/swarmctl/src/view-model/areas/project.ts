@@ -6,6 +6,8 @@ import type { ActionTable, Query, QueryTable } from "../tables.ts";
 /** The name under which a pasted file is stored. */
 export const pastedFile = "compose.yaml";
 
+export const pruneLabel = "Remove what is no longer in the files";
+
 export interface VariableRow {
   readonly name: string;
   /** The env file that has it. Empty for the project's own variables, which include those of `.env`. */

@@ -19,6 +19,8 @@ export interface Draft
     Pick<ProjectAction, "message" | "prunes"> {
   /** Of a new stack. */
   readonly name: string;
+  /** The swarm runs the draft, but has not stored its files. */
+  readonly isDeployed?: boolean;
   /** All files, from the first edit of any. */
   readonly files: readonly DraftFile[];
 }
@@ -28,22 +30,31 @@ export interface DraftState {
   readonly draft?: Draft | undefined;
   /** Why the server does not have the draft. */
   readonly failure?: Failure | undefined;
-  /** Counts the deployments that have ended, after each of which the project is read again. */
-  readonly deployments: number;
+  /** Counts the deployments and discards, after each of which the screen starts afresh. */
+  readonly generation: number;
 }
 
 /** Outlives the screens, because a deployment can end on any of them. */
 class DraftStore {
-  state: DraftState = { isLoaded: false, deployments: 0 };
-  readonly #session: ViewSession;
+  state: DraftState = { isLoaded: false, generation: 0 };
+  readonly session: ViewSession;
   readonly #stack: string;
   readonly #listeners = new Set<() => void>();
   #saved: Draft | undefined;
   #isBusy = false;
+  /** Another tab has saved the draft since this one has read it. */
+  #isBehind = false;
+  /** Carries only the fact of a save. */
+  readonly #tabs: BroadcastChannel;
 
   constructor(session: ViewSession, stack: string) {
-    this.#session = session;
+    this.session = session;
     this.#stack = stack;
+    this.#tabs = new BroadcastChannel(`draft ${stack}`);
+    this.#tabs.onmessage = () => {
+      this.#isBehind = true;
+      void this.synchronize();
+    };
     addEventListener("beforeunload", (event) => {
       if (this.#saved !== this.state.draft && this.state.failure) event.preventDefault();
     });
@@ -59,17 +70,30 @@ class DraftStore {
     void this.synchronize();
   }
 
+  restart(draft: Draft | undefined): void {
+    this.set({ draft, generation: this.state.generation + 1 });
+  }
+
   /** Sends one request at a time, so that an earlier draft cannot overtake a later one. */
   async synchronize(): Promise<void> {
     const { draft, isLoaded } = this.state;
-    if (this.#isBusy || (isLoaded && draft === this.#saved)) return;
+    const isChanged = draft !== this.#saved;
+    if (this.#isBusy || (isLoaded && !isChanged && !this.#isBehind)) return;
     this.#isBusy = true;
-    const next = isLoaded && { next: draft ? toExact(draft) : "" };
-    const outcome = await this.#session.query("draft", { stack: this.#stack, ...next });
+    this.#isBehind = false;
+    const next = isChanged && { next: draft ? toExact(draft) : "" };
+    const outcome = await this.session.query("draft", { stack: this.#stack, ...next });
     this.#isBusy = false;
-    if (!outcome.ok) return this.#publish({ failure: outcome.failure });
-    this.#saved = outcome.value === "" ? draft : fromExact<Draft>(outcome.value);
-    this.set({ failure: undefined, isLoaded: true, ...(!isLoaded && { draft: this.#saved }) });
+    if (!outcome.ok) {
+      this.#isBehind ||= !isChanged;
+      return this.#publish({ failure: outcome.failure });
+    }
+    if (isChanged) this.#tabs.postMessage("");
+    const read = outcome.value === "" ? undefined : fromExact<Draft>(outcome.value);
+    this.#saved = isChanged ? draft : read;
+    // What the user has typed in the meantime stays.
+    const isCurrent = this.state.draft === draft;
+    this.set({ failure: undefined, isLoaded: true, ...(isCurrent && { draft: this.#saved }) });
   }
 
   #publish(changes: Partial<DraftState>): void {
@@ -80,11 +104,16 @@ class DraftStore {
 
 const stores = new Map<string, DraftStore>();
 
+function findStore(session: ViewSession, stack: string): DraftStore {
+  const store = stores.get(stack) ?? new DraftStore(session, stack);
+  stores.set(stack, store);
+  return store;
+}
+
 export function useDraftStore(stack: string): DraftStore {
   const { session } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
-  const store = stores.get(stack) ?? new DraftStore(session, stack);
-  stores.set(stack, store);
+  const store = findStore(session, stack);
   useSyncExternalStore(store.subscribe, () => store.state);
   useEffect(() => {
     if (isLive) void store.synchronize();
@@ -128,21 +157,36 @@ export function toEditing(
     draft: { ...empty, ...shown, ...(isNew && { base }) },
     hasDraft: shown !== undefined,
     change(changes) {
-      const draft = { ...empty, ...store.state.draft, ...changes };
+      const draft = { ...empty, ...store.state.draft, isDeployed: false, ...changes };
       const count = listEdited(draft).length + draft.variables.length;
       const isEmpty = count === 0 && !draft.message && !draft.prunes && !draft.name;
       store.set({ draft: isEmpty && draft.isPasted === isPasted ? undefined : draft });
     },
-    discard: () => store.set({ draft: undefined }),
+    discard: () => store.restart(undefined),
     onEnd(outcome) {
-      const { deployments, draft } = store.state;
-      // What was edited during the deployment is not part of it.
-      const isDone = outcome.ok && draft === shown;
+      const { draft } = store.state;
       const base = outcome.ok ? undefined : outcome.failure.base;
-      const next = draft && shown && base ? afterFailure(draft, shown, base) : draft;
-      store.set({ deployments: deployments + 1, draft: isDone ? undefined : next });
+      // What was edited during the deployment is not part of it.
+      if (outcome.ok && draft && draft === shown) void afterSuccess(store, stack, draft);
+      else store.restart(draft && shown && base ? afterFailure(draft, shown, base) : draft);
     },
   };
+}
+
+/** If the swarm has not stored the files, the draft may be their only copy. */
+async function afterSuccess(store: DraftStore, stack: string, draft: Draft): Promise<void> {
+  const project = await store.session.query("project", { stack });
+  if (store.state.draft !== draft) return store.restart(store.state.draft);
+  const isStored = project.ok && project.value.files?.isOutdated === false;
+  const base = project.ok ? toBase(project.value) : draft.base;
+  const kept =
+    isStored || listEdited(draft).length === 0
+      ? undefined
+      : { ...draft, base, name: "", message: "", prunes: false, isDeployed: true };
+  // The draft of a new stack moves to that stack.
+  const own = kept ? findStore(store.session, stack) : store;
+  if (own !== store) store.restart(undefined);
+  own.restart(kept);
 }
 
 /** The draft keeps its originals, so that it still applies after a rollback. */

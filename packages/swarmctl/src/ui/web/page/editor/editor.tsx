@@ -1,7 +1,7 @@
 // The screen that edits and deploys a stack's project.
 import { labelPrefix } from "@swarmkit/spec/labels";
 import { type ReactNode, useEffect, useState } from "react";
-import { type Lint, toBase } from "../../../../view-model/areas/project.ts";
+import { type Lint, pruneLabel, toBase } from "../../../../view-model/areas/project.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { Card, PageHead } from "../components/layout.tsx";
 import { Empty, Loading, Notice } from "../components/states.tsx";
@@ -30,7 +30,7 @@ export function Editor({ stack }: { stack: string }) {
 }
 
 function FreshEditor({ stack }: { stack: string }) {
-  return <ProjectEditor key={useDraftStore(stack).state.deployments} stack={stack} />;
+  return <ProjectEditor key={useDraftStore(stack).state.generation} stack={stack} />;
 }
 
 function Head({ children, stack }: { stack: string; children?: ReactNode }) {
@@ -119,9 +119,7 @@ function NameField({ editing: { change, draft, project, stack } }: { editing: Ed
       {project.latest && (
         <Notice tone="warning">
           This stack exists, and your file would replace its own.{" "}
-          <a className="inline-link" href={`${stackHref(stack)}/edit`}>
-            Edit {stack} instead
-          </a>
+          <a href={`${stackHref(stack)}/edit`}>Edit {stack} instead</a>
         </Notice>
       )}
     </>
@@ -200,7 +198,7 @@ function Options({
             checked={draft.prunes}
             onChange={({ target }) => change({ prunes: target.checked })}
           />
-          Remove what is no longer in the files
+          {pruneLabel}
         </label>
         <p className="muted">
           {isKept === true &&

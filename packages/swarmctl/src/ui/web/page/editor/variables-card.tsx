@@ -5,7 +5,7 @@ import { Notice } from "../components/states.tsx";
 import { useRight } from "../data/live.ts";
 import { useQuery } from "../data/query.ts";
 import { stackHref } from "../location.ts";
-import { listEdited, toEditing, useDraftStore } from "./draft.ts";
+import { type Draft, listEdited, toEditing, useDraftStore } from "./draft.ts";
 import { Conflict, DeployButton, DiscardButton } from "./draft-controls.tsx";
 import { Variables } from "./variables.tsx";
 
@@ -15,7 +15,7 @@ export function VariablesCard({ stack }: { stack: string }) {
 }
 
 function FreshCard({ stack }: { stack: string }) {
-  return <StoredCard key={useDraftStore(stack).state.deployments} stack={stack} />;
+  return <StoredCard key={useDraftStore(stack).state.generation} stack={stack} />;
 }
 
 function StoredCard({ stack }: { stack: string }) {
@@ -45,14 +45,17 @@ function StoredCard({ stack }: { stack: string }) {
     <Card title="Variables" tools={tools}>
       {failure && <FailureNotice failure={failure} tone="warning" />}
       {!needsEditor && <Conflict editing={editing} />}
-      {hasDraft && needsEditor && (
-        <Notice tone="idle">
-          {paths.length > 0
-            ? `Your draft changes ${paths.join(", ")}, and is not deployed yet.`
-            : "To deploy these changes, open the draft and add the stack's Compose file."}
-        </Notice>
-      )}
+      {hasDraft && needsEditor && <Notice tone="idle">{describeDraft(draft, paths)}</Notice>}
       <Variables editing={editing} />
     </Card>
   );
+}
+
+function describeDraft({ files, isDeployed }: Draft, paths: readonly string[]): string {
+  if (isDeployed)
+    return "The swarm has not stored this deployment's files. Your draft has them until you log out or the web server stops, so keep your own copy.";
+  if (paths.length === 0)
+    return "To deploy these changes, open the draft and add the stack's Compose file.";
+  const hasFailed = files.some(({ isReplaced }) => isReplaced);
+  return `Your draft changes ${paths.join(", ")}, and ${hasFailed ? "its deployment has failed" : "is not deployed yet"}.`;
 }
