@@ -17,7 +17,7 @@ export interface ObservedSession extends LiveSession {
 }
 
 /** `manager` is a client, or the path of a control socket. */
-export async function observeSession(manager: ControlClient | string): Promise<ObservedSession> {
+export async function observeSession(manager: ControlClient | string, more: Partial<CommandContext> = {}): Promise<ObservedSession> {
   const { signal } = new AbortController();
   const client =
     typeof manager === "string"
@@ -32,6 +32,7 @@ export async function observeSession(manager: ControlClient | string): Promise<O
     resolvesNames: true,
     pause: (delayMs, over) =>
       setTimeout(delayMs, undefined, { signal: over }).catch(() => undefined),
+    ...more,
   };
   const session = await openSession(withCommands(context as CommandContext));
   const mirror = new ViewMirror();

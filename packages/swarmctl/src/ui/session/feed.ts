@@ -2,6 +2,7 @@ import { listResources } from "@swarmkit/proto/records";
 import { moveRecords } from "@swarmkit/spec/local-data";
 import type { Problem } from "@swarmkit/spec/problems";
 import { toProblem, warning } from "@swarmkit/spec/problems";
+import { CliError } from "../../base/errors.ts";
 import { toCliError } from "../../client/report-error.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
 import { describeTrouble, isTransient } from "../../client/trouble.ts";
@@ -25,14 +26,20 @@ export async function startFeed(context: CommandContext, store: ViewStore): Prom
   const { pause, signal } = context;
   const loaded = Promise.withResolvers<void>();
   let isLoaded = false;
+  let wasRefused = false;
   const succeeded = (): void => {
     isLoaded = true;
+    wasRefused = false;
     loaded.resolve();
   };
   // Unlike a command, a user interface retries for as long as it is open.
   const backOff = async (error: unknown): Promise<void> => {
     if (!isLoaded || signal.aborted) throw error;
-    const mayRetry = isTransient(error) || hasStatus(error, "DEADLINE_EXCEEDED");
+    // Over SSH, a socket that has returned since the connection failed looks as if sshd had refused it.
+    const isDoubtful =
+      !wasRefused && error instanceof CliError && error.kind === "auth" && !!context.findPlace().ssh;
+    wasRefused ||= isDoubtful;
+    const mayRetry = isDoubtful || isTransient(error) || hasStatus(error, "DEADLINE_EXCEEDED");
     const message = describeTrouble(error);
     store.setConnection({ state: mayRetry ? "reconnecting" : "failed", message });
     if (mayRetry) await pause(retryDelayMs, signal);

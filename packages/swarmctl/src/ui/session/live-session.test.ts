@@ -1,5 +1,6 @@
 import { describeHold, newHold } from "@swarmkit/spec/releases";
 import { expect, onTestFinished, test } from "vitest";
+import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { fakeClient, type Handlers } from "../../testing/fake-client.ts";
@@ -57,6 +58,22 @@ test("a permanent failure keeps the last rows and says why", async () => {
   const { mirror, until } = await open({}, Promise.resolve(denied));
   await until(({ connection }) => connection.state === "failed");
   expect([mirror.connection.message, mirror.tasks.rows.size]).toEqual(["not a manager", 1]);
+});
+
+test("a refusal over SSH is final only when it repeats", async () => {
+  const refusal = new CliError("auth", { what: "cannot connect", why: "refused", remedy: "" });
+  let watches = 0;
+  async function* watch() {
+    watches += 1;
+    if (watches === 1) yield {};
+    throw refusal;
+  }
+  const findPlace = () => ({ socketPath: "", ssh: { host: "a" } }) as never;
+  const client = fakeClient({ ...fakeCluster({ nodes: [aNode("a")] }), watch });
+  const { close, until } = await observeSession(client, { findPlace });
+  onTestFinished(close);
+  await until(({ connection }) => connection.state === "failed");
+  expect(watches).toBe(2);
 });
 
 test("an interrupted watch is opened again, and the swarm is listed again", async () => {
