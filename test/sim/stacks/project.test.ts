@@ -363,6 +363,11 @@ describe("rolling back one service", () => {
     expect(output).not.toContain(project.service("web").id);
   });
 
+  test("does not print the service's ID", async () => {
+    const project = await released(1, 2);
+    expect(await project.type("rollback web")).not.toContain(project.service("web").id);
+  });
+
   test("says so if it only undoes scaling", async () => {
     const project = await released(1, 2);
     await project.type("service scale web=2");

@@ -17,7 +17,10 @@ export interface ObservedSession extends LiveSession {
 }
 
 /** `manager` is a client, or the path of a control socket. */
-export async function observeSession(manager: ControlClient | string, more: Partial<CommandContext> = {}): Promise<ObservedSession> {
+export async function observeSession(
+  manager: ControlClient | string,
+  more: Partial<CommandContext> = {},
+): Promise<ObservedSession> {
   const { signal } = new AbortController();
   const client =
     typeof manager === "string"

@@ -87,8 +87,9 @@ async function rollBackService(
     );
   }
   // Scripts read the service's ID from `service rollback`, which prints nothing else unless it is a dry run.
-  const report = printSteps({ tell: context.tell, write: () => undefined });
-  const own = flags.dryRun === true ? context : { ...context, report };
+  const write = (): void => undefined;
+  const report = printSteps({ tell: context.tell, write });
+  const own = flags.dryRun === true ? context : { ...context, report, write };
   const stack = stackOf(service);
   // A revision that a rollback or a restart has made is later than the values in it.
   const origin = history.find((it) => it.spec && isSameService(it.spec, target?.spec)) ?? target;

@@ -50,7 +50,7 @@ export async function checkEdits(
       problems.refuse(place, needsDirectory(`the mount of ${written}`, "use a named volume"));
   if (stack) checkParts(stack, project, problems);
   const all = problems.all.map((it) =>
-    it.variable ? explainUnset(it, isPasted) : loaded ? it : explainMarkers(it, project),
+    it.variable ? explainUnset(it, isPasted) : stack ? it : explainMarkers(it, project),
   );
   return { problems: all, stack, paths: recorded.composePaths };
 }

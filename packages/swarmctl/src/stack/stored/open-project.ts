@@ -259,7 +259,7 @@ function findAuthority(
         "review the values with 'swarmctl stack env ls --show-values', and repeat the change with 'stack env set' or 'stack env rm'",
       ];
   const inPage = stored?.version.limit
-    ? "replace the files with one that you have reviewed, or deploy from a checkout"
+    ? 'deploy from a checkout, or copy and review the text, discard your draft, select "Start from an empty file", and paste it'
     : "review the values, and enter them again";
   const remedy = `a deployment with the ${what} has only the rights of ${limit.writers.join(" and ")}, who made the last change; to use your own, ${isEdited ? inPage : how}`;
   return { limit, remedy };

@@ -37,7 +37,10 @@ export async function startFeed(context: CommandContext, store: ViewStore): Prom
     if (!isLoaded || signal.aborted) throw error;
     // Over SSH, a socket that has returned since the connection failed looks as if sshd had refused it.
     const isDoubtful =
-      !wasRefused && error instanceof CliError && error.kind === "auth" && !!context.findPlace().ssh;
+      !wasRefused &&
+      error instanceof CliError &&
+      error.kind === "auth" &&
+      !!context.findPlace().ssh;
     wasRefused ||= isDoubtful;
     const mayRetry = isDoubtful || isTransient(error) || hasStatus(error, "DEADLINE_EXCEEDED");
     const message = describeTrouble(error);

@@ -14,6 +14,9 @@ import { useQuery } from "../data/query.ts";
 import { ActionButton } from "../panels/actions.tsx";
 import { type Editing, listEdited, toEdits } from "./draft.ts";
 
+const failedText =
+  "Your draft has the changes whose deployment has failed. Correct them, or discard the draft.";
+
 export function DeployButton({
   editing,
   isPossible = true,
@@ -72,7 +75,14 @@ export function Conflict({ editing: { change, draft, project, stack } }: { editi
   const keepsFiles = draft.isPasted || digest === draft.base.digest;
   const needsMerge = usesFiles && !keepsFiles && digest !== "" && listEdited(draft).length > 0;
   const answer = useQuery("merge", needsMerge ? { stack, digest, files: draft.files } : undefined);
-  if (changes.length === 0) return null;
+  if (changes.length === 0)
+    return (
+      draft.hasFailed && (
+        <div className="conflict">
+          <Notice tone="warning">{failedText}</Notice>
+        </div>
+      )
+    );
   const merge = answer.value === undefined ? undefined : fromExact(answer.value);
   const shared = project.variables
     .filter((row) => draft.variables.some((it) => isSameVariable(it, row)))
@@ -94,6 +104,7 @@ export function Conflict({ editing: { change, draft, project, stack } }: { editi
           </div>
           {merge?.difference && <Difference text={merge.difference} />}
           {answer.failure && <FailureNotice failure={answer.failure} />}
+          {draft.hasFailed && <p>{failedText}</p>}
           <p>
             {isGone && "Its stored files are gone. Copy what you need, and discard the draft. "}
             {draft.isPasted && "Your file replaces what is deployed. "}

@@ -21,6 +21,8 @@ export interface Draft
   readonly name: string;
   /** The swarm runs the draft, but has not stored its files. */
   readonly isDeployed?: boolean;
+  /** Its last deployment has failed. A rollback does not change a draft. */
+  readonly hasFailed?: boolean;
   /** All files, from the first edit of any. */
   readonly files: readonly DraftFile[];
 }
@@ -182,7 +184,15 @@ async function afterSuccess(store: DraftStore, stack: string, draft: Draft): Pro
   const kept =
     isStored || listEdited(draft).length === 0
       ? undefined
-      : { ...draft, base, name: "", message: "", prunes: false, isDeployed: true };
+      : {
+          ...draft,
+          base,
+          name: "",
+          message: "",
+          prunes: false,
+          isDeployed: true,
+          hasFailed: false,
+        };
   // The draft of a new stack moves to that stack.
   const own = kept ? findStore(store.session, stack) : store;
   if (own !== store) store.restart(undefined);
@@ -195,6 +205,7 @@ function afterFailure(draft: Draft, deployed: Draft, base: ProjectBase): Draft {
   return {
     ...draft,
     base,
+    hasFailed: true,
     files: draft.files.map((it) => (paths.includes(it.path) ? { ...it, isReplaced: true } : it)),
   };
 }

@@ -51,11 +51,10 @@ function StoredCard({ stack }: { stack: string }) {
   );
 }
 
-function describeDraft({ files, isDeployed }: Draft, paths: readonly string[]): string {
+function describeDraft({ hasFailed, isDeployed }: Draft, paths: readonly string[]): string {
   if (isDeployed)
     return "The swarm has not stored this deployment's files. Your draft has them until you log out or the web server stops, so keep your own copy.";
   if (paths.length === 0)
     return "To deploy these changes, open the draft and add the stack's Compose file.";
-  const hasFailed = files.some(({ isReplaced }) => isReplaced);
   return `Your draft changes ${paths.join(", ")}, and ${hasFailed ? "its deployment has failed" : "is not deployed yet"}.`;
 }

@@ -1,7 +1,11 @@
 // The table of a stack's variables, with the draft's changes.
 import { parseEnvFile } from "@swarmkit/spec/compose";
 import { useState } from "react";
-import { isSameVariable, type VariableEdit } from "../../../../view-model/areas/project.ts";
+import {
+  isSameVariable,
+  type VariableEdit,
+  type VariableRow,
+} from "../../../../view-model/areas/project.ts";
 import { Notice } from "../components/states.tsx";
 import { verbatim } from "../components/verbatim.ts";
 import type { Editing } from "./draft.ts";
@@ -51,12 +55,23 @@ export function Variables({
       )}
       <AddVariables
         files={[...new Set(project.variables.map(({ file }) => file))].filter(Boolean)}
-        onAdd={(added) => replace(added, added)}
+        onAdd={(given) => {
+          const added = given.map((it) => toStored(it, project.variables));
+          replace(added, added);
+        }}
         onProblem={setProblem}
       />
       {problem && <Notice tone="error">{problem}</Notice>}
     </>
   );
+}
+
+/** As with `stack env set`, a name that only an env file has is changed there. */
+function toStored(edit: VariableEdit, stored: readonly VariableRow[]): VariableEdit {
+  const [only, another] = stored.filter((it) => it.name === edit.name && !it.isRemoved);
+  return only && !another && edit.file === "" && !edit.isImported
+    ? { ...edit, file: only.file }
+    : edit;
 }
 
 interface AddProps {
