@@ -1,26 +1,22 @@
 // A stack's whole life in Chromium, without a terminal. The tests share a swarm, in order.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { connectPage } from "../../packages/swarmctl/src/ui/web/protocol/client.ts";
-import { launchChromium } from "../../scripts/lib/browser/chromium.ts";
-import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
-import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
-import { freePort } from "../../scripts/lib/swarm/local-swarm.ts";
-import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
-import { TestSwarm } from "../lib/swarm/test-swarm.ts";
-import { findAxeViolations, openPage, startWeb, type WebCommand } from "../lib/swarm/web-page.ts";
-import { dockerWorkload } from "../lib/swarm/workload.ts";
+import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { mustSucceed } from "../../packages/swarmctl/src/testing/observed-session.ts";
+import { toBase } from "../../packages/swarmctl/src/view-model/areas/project.ts";
+import { volume, WebLab } from "../lib/swarm/web-lab.ts";
+import type { WebCommand } from "../lib/swarm/web-page.ts";
+import type { Visitor } from "../lib/swarm/web-visitor.ts";
 
-const what = "stacks in the web UI";
-const isPossible = hasEngineFor(what) && hasProgramsFor(what, ["chromium", "restic"]);
-const volume = `data${process.pid}`;
+const lab = new WebLab({ what: "stacks in the web UI", programs: ["restic"], secrets: /hunter2/ });
+const { ctl, isPossible } = lab;
 const serverSecret = "only-the-server-knows-this";
-const file = `services:
+const markup = "<img src=x onerror=alert(1)>";
+const file = `# ${markup}
+services:
   api:
     image: swarmkit-test:latest
-    command: [sh, -c, '[ "$$MODE" = good ] && exec sleep 100000']
+    command: [sleep, "100000"]
     environment: { MODE: "\${MODE}" }
     network_mode: none
     stop_signal: SIGKILL
@@ -28,225 +24,219 @@ const file = `services:
     secrets: [token]
     configs: [settings]
     deploy:
-      labels: { swarmkit.ts.backup-method: pause }
-      update_config: { monitor: 2s }
+      labels: { swarmkit.ts.backup-method: pause, swarmkit.ts.keep-project: "true" }
+      update_config: { monitor: 1s }
 volumes: { ${volume}: }
 secrets: { token: { environment: TOKEN } }
 configs: { settings: { content: "color = blue" } }
 `;
 
-let swarm: TestSwarm;
-let browser: Browser;
-let page: Page;
-let errors: string[];
-let received = "";
-const servers = new Map<string, WebCommand>();
+let server: WebCommand;
+/** The user of the current tests. */
+let user: Visitor;
 
-const ctl = (line: string) => swarm.local.mustCtl(...line.split(" "));
-const inTask = (script: string) =>
-  swarm.local.mustCtl("task", "exec", "shop_api.1", "sh", "-c", script);
-const button = (name: string | RegExp) => page.getByRole("button", { name, exact: true });
-const see = (text: string | RegExp) =>
-  page.getByRole("main").getByText(text).filter({ visible: true }).first().waitFor();
-const visit = (path: string) => page.goto(new URL(`/#/${path}`, page.url()).href);
-const submit = () => page.locator("dialog [type=submit]").click();
-const field = (name: string) => page.getByRole("dialog").getByRole("textbox", { name });
+const inTask = (script: string) => ctl("task exec shop_api.1 sh -c", script);
+const editor = () => user.page.getByRole("textbox", { name: "compose.yaml" });
+const upload = (label: string, buffer: Buffer) =>
+  user.field(label).setInputFiles({ name: "a", mimeType: "", buffer });
 
-async function logIn(user: string, path: string): Promise<void> {
-  await page?.close();
-  ({ page, errors } = await openPage(browser, "about:blank"));
-  page.on("websocket", (socket) =>
-    socket.on("framereceived", ({ payload }) => {
-      received += payload;
-    }),
-  );
-  await page.goto(servers.get(user).url);
-  await page.getByText(user, { exact: true }).first().waitFor();
-  await visit(path);
+async function logIn(words: string): Promise<void> {
+  if (user) await lab.close(user);
+  server = await lab.serveUser(words, { OF_SERVER: serverSecret });
+  user = await lab.open(server.url);
+  await user.page.getByRole("heading", { name: "Overview" }).waitFor();
 }
 
-/** Waits for the text, then checks accessibility, and that the screen fits a phone. */
-async function check(text: string | RegExp): Promise<void> {
-  await see(text);
-  expect(await findAxeViolations(page)).toEqual([]);
-  await page.setViewportSize({ width: 360, height: 720 });
-  const overflows =
-    "[...document.querySelectorAll('html, dialog')].some((one) => one.scrollWidth > one.clientWidth)";
-  await expect.poll(() => page.evaluate(overflows), { timeout: 30_000 }).toBe(false);
-  await page.setViewportSize({ width: 1280, height: 720 });
-}
-
-async function plan(text: string, variables: string): Promise<void> {
-  await button("Deploy").click();
-  await field("Stack").fill("shop");
-  await field("Compose file").fill(text);
-  await field("Variables").fill(variables);
-  await submit();
-}
-
-async function finish(result: string | RegExp): Promise<void> {
-  await submit();
-  await check(result);
-  await page.keyboard.press("Escape");
+/** Returns the action that deploys a pasted file. */
+async function toDeployment(session: ReturnType<WebLab["connect"]>, text: string) {
+  const project = await session.query("project", { stack: "shop" });
+  const base = toBase(project.ok ? project.value : { variables: [] });
+  const edits = { base, isPasted: true, files: [{ path: "compose.yaml", text }], variables: [] };
+  return { kind: "deploy", stack: "shop", edits, message: "", prunes: false };
 }
 
 beforeAll(async () => {
   if (!isPossible) return;
-  const workload = await dockerWorkload(testEngine);
-  const flags = [...workload.flags, "--listen-users", `127.0.0.1:${await freePort()}`];
-  swarm = await TestSwarm.start({ ...workload, flags }, 0);
-  process.env["DOCKER_HOST"] = `unix://${testEngine}`;
+  const { directory } = lab.swarm;
   await ctl("image push --stack shop swarmkit-test:latest");
-  await ctl(`backup enable ${swarm.directory}/repository --output ${swarm.directory}/kit.txt`);
-  writeFileSync(join(swarm.directory, "private"), `LEAK=${serverSecret}\n`);
-  const roles = { dana: "deployer --stack shop", ada: "admin", vic: "viewer" };
-  for (const [user, role] of Object.entries(roles)) {
-    const SWARM_CREDENTIAL = (await ctl(`user add ${user} --role ${role}`)).trim();
-    servers.set(user, await startWeb({ SWARM_CREDENTIAL, OF_SERVER: serverSecret }));
-  }
-  browser = await launchChromium();
+  await ctl(`backup enable ${directory}/repository --output ${directory}/kit.txt`);
+  await logIn("dana --role deployer --stack shop");
 });
 
-afterEach(async ({ task }) => {
-  if (task.result?.state === "fail")
-    process.stderr.write(await page.locator("body").ariaSnapshot());
-  expect(errors.splice(0)).toEqual([]);
-  expect(received).not.toContain(serverSecret);
-});
+afterEach(() => expect(user?.messages.join() ?? "").not.toContain(serverSecret));
 
-afterAll(async () => {
-  await browser?.close();
-  for (const server of servers.values()) await server.stop();
-  await swarm?.destroy();
-  if (isPossible)
-    await callEngine(testEngine, { method: "DELETE", path: `/volumes/shop_${volume}?force=1` });
-});
-
-describe.runIf(isPossible)("a deployer", () => {
+describe.runIf(isPossible)("the deployer of a new stack", () => {
   test("gets no file and no variable of the server", async () => {
-    await logIn("dana", "stacks");
-    await check("No stacks yet");
-    const path = join(swarm.directory, "private");
+    const path = join(lab.swarm.directory, "private");
+    writeFileSync(path, `LEAK=${serverSecret}\n`);
     const service = (keys: string) => `services: { a: { image: "swarmkit-test:latest", ${keys} } }`;
-    const refusals = {
-      [service(`env_file: [{ path: ${path}, required: false }]`)]: "private needs the project's",
-      [`${service("secrets: [s]")}\nsecrets: { s: { file: ${path} } }`]: "private needs the",
-      [`include: [${path}]`]: "needs the project's directory",
-      [service(`extends: { file: ${path}, service: b }`)]: "private needs the project's directory",
-      [service('volumes: ["./data:/data"]')]: "mount of ./data in services.a needs",
-      [service('volumes: ["$PWD/data:/data"]')]: /PWD.* is not set/,
-      [service('command: "echo $OF_SERVER"')]: /OF_SERVER.* is not set/,
-      "services: { a: { build: . } }": "services.a.build needs",
-    };
-    for (const [text, reason] of Object.entries(refusals)) {
-      await plan(text, "");
-      await see(reason);
-      await button("Cancel").click();
-    }
-    expect(await swarm.services()).toEqual([]);
+    const session = lab.connect(server);
+    const plan = async (text: string) =>
+      JSON.stringify(await session.plan(await toDeployment(session, text)));
+    for (const text of [
+      service(`env_file: [${path}]`),
+      `${service("secrets: [s]")}\nsecrets: { s: { file: ${path} } }`,
+      `include: [${path}]`,
+      service(`extends: { file: ${path}, service: b }`),
+    ])
+      expect(await plan(text)).toMatch(/^{"ok":false.*deploy from the project's directory/);
+    expect(await plan(service('command: "echo $OF_SERVER"'))).toMatch(/OF_SERVER.* is not set/);
+    const optional = service(`env_file: [{ path: ${path}, required: false }]`);
+    expect(await plan(optional)).not.toContain("LEAK");
   });
 
   test("deploys an uploaded file with its variables", async () => {
-    await button("Deploy").click();
-    await field("Stack").fill("shop");
-    const buffer = Buffer.from(`\ufeff${file.replaceAll("\n", "\r\n")}`, "utf16le");
-    await page.getByLabel("Upload Compose file").setInputFiles({ name: "a", mimeType: "", buffer });
-    await expect.poll(() => field("Compose file").inputValue()).toBe(file);
-    await field("Variables").fill("MODE=good\nTOKEN=first-token");
-    await field("Message").fill("the first release");
-    await submit();
-    await check(/\+ service +shop_api/);
-    expect(await swarm.services()).toEqual([]);
-    await finish("Deployed stack shop");
-    await check("the first release");
-    expect(await inTask("echo kept > /data/value; cat /run/secrets/token")).toBe("first-token");
+    await user.visit("stacks");
+    await user.check("No stacks yet");
+    await user.link("Deploy a stack").click();
+    await user.field("Stack name").fill("shop");
+    await upload(
+      "Upload Compose file",
+      Buffer.from(`\ufeff${file.replaceAll("\n", "\r\n")}`, "utf16le"),
+    );
+    await user.check(/TOKEN.* is not set/);
+    await upload("Upload .env", Buffer.from("MODE=hunter2-old\r\nTOKEN=hunter2-first\r\n"));
+    await user.field("Message").fill("the first release");
+    await user.begin("Deploy", "shop_api");
+    expect(await lab.swarm.services()).toEqual([]);
+    await user.confirm("Deploy", "Deployed");
+    await user.check("1/1 tasks running");
+    await user.escape();
+    expect(await ctl("stack files show -p shop")).toBe(file);
+    expect(await inTask("echo kept > /data/value; cat /run/secrets/token")).toBe("hunter2-first");
+    await user.visit("stacks/shop/history");
+    await user.see("the first release");
   });
 
-  test("breaks the stack, reads the difference and rolls back", async () => {
-    await plan(file, "MODE=bad\nTOKEN=first-token");
-    await see("environment (MODE)");
-    await submit();
-    await button("Plan again").waitFor();
-    await button("Cancel").click();
-    await check("Revision 2");
-    await visit("stacks/shop/history");
-    await check(/shop_api.*environment \(MODE\)/);
-    await see(/failed · by dana/);
-    await button("Roll back to 1").click();
-    await see("swarmctl stack rollback --to 1 shop");
-    await submit();
-    await page.getByRole("dialog").waitFor({ state: "detached" });
-    await page.evaluate("document.querySelector('.toast').style.display = 'none'");
-    await visit("stacks/shop");
-    await page.locator(".page-head").getByText("Healthy").waitFor();
-    expect(await inTask("echo $MODE")).toBe("good\n");
+  test("changes one variable and deploys it, in four clicks from the overview", async () => {
+    await user.visit("overview");
+    const clicks = await user.countClicks(async () => {
+      await user.link("shop").click();
+      await user.button("Change: MODE").click();
+      await user.page.keyboard.type("hunter2-new");
+      await user.check("Changed");
+      await user.begin("Deploy", "shop_api");
+      await user.finish("Deploy", "Deployed");
+    });
+    expect(clicks).toBe(4);
+    expect(await inTask("echo $MODE; cat /run/secrets/token")).toBe("hunter2-new\nhunter2-first");
+  });
+});
+
+describe.runIf(isPossible)("the editor", () => {
+  test("shows a user's text as text, and a value only on request", async () => {
+    await user.link("Edit").click();
+    await user.see("No problems found");
+    await user.see(markup);
+    expect(user.messages.join()).not.toContain("hunter2");
+    await user.button("Show: MODE").click();
+    await user.check("hunter2-new");
+  });
+
+  test("keeps a draft through Escape and a reload, but not in the browser's storage", async () => {
+    await editor().fill(file.replace("command:", `"${markup}": hunter2-literal\n    comand:`));
+    await user.field("New variables").fill(`EXTRA='hunter2${markup}'`);
+    await user.button("Add").click();
+    await user.see(/did you mean .*command/);
+    await user.page.keyboard.press("Escape");
+    // A reload would overtake the request that saves the draft.
+    const session = lab.connect(server);
+    const readDraft = () => mustSucceed(session.query("draft", { stack: "shop" }));
+    await expect.poll(readDraft, { timeout: 30_000 }).toContain("EXTRA");
+    expect(await user.readStorage()).not.toContain("hunter2");
+    await user.page.reload();
+    await user.see("hunter2-literal");
+    await user.button("Show: EXTRA").click();
+    await user.see(`hunter2${markup}`);
+    await user.button(/^Line 6/).waitFor();
+    await user.begin("Discard draft", "Your changes");
+    await user.button("Discard").click();
+    await user.check("No problems found");
+  });
+
+  test("completes a key, shows a conflict and deploys, by keyboard alone", async () => {
+    const { keyboard } = user.page;
+    const clicks = await user.countClicks(async () => {
+      await user.press(editor(), "");
+      await keyboard.press("Control+End");
+      await keyboard.type("netw");
+      await user.page.getByRole("option", { name: "networks" }).waitFor();
+      await user.check("networks");
+      await keyboard.press("Escape");
+      await keyboard.press("Shift+Home");
+      await keyboard.type("# by keyboard");
+      await user.press(user.button("Change: MODE"), "\nhunter2-typed\n");
+      await ctl("stack env set -p shop TOKEN=hunter2-other");
+      await user.check(/changed TOKEN/);
+      expect(await user.button("Deploy").isDisabled()).toBe(true);
+      await user.press(user.button("Update my draft"));
+      await user.press(user.button("Deploy"));
+      await user.press(user.dialog.getByRole("button", { name: "Deploy", exact: true }));
+      await user.seeVerdict("Deployed");
+      await user.press(user.button("Close"));
+    });
+    expect(clicks).toBe(0);
+    expect(await ctl("stack files show -p shop")).toBe(`${file}# by keyboard`);
+    expect(await inTask("echo $MODE; cat /run/secrets/token")).toBe("hunter2-typed\nhunter2-other");
   });
 });
 
 describe.runIf(isPossible)("the deployer of a running stack", () => {
-  test("rotates a secret, reads a config, and saves a backup", async () => {
-    await visit("stacks/shop/data");
-    await check(`shop_${volume}`);
-    await button(/^Rotate: shop_token/).click();
-    await field("New value").fill("second-token");
-    await submit();
-    await check("switches to this version");
-    await finish(/^Rotated secret/);
-    expect(await inTask("cat /run/secrets/token")).toBe("second-token");
-    expect(received).not.toMatch(/first-token|second-token/);
-    await button("Back up now: shop_api").click();
-    await see("swarmctl backup run shop_api");
-    await finish("Backed up shop_api");
-    await page.getByRole("link", { name: /^shop_settings/ }).click();
-    await check("color = blue");
-    expect(await page.getByRole("link", { name: "Audit" }).count()).toBe(0);
+  test("rotates a secret, saves a backup that is not theirs to restore, and reads a config", async () => {
+    await user.visit("stacks/shop/data");
+    await user.button(/^Rotate: shop_token/).click();
+    await user.field("New value").fill("hunter2-rotated");
+    await user.begin("Show plan", "switches to this version");
+    await user.finish("Rotate", /^Rotated secret/);
+    expect(await inTask("cat /run/secrets/token")).toBe("hunter2-rotated");
+    expect(user.messages.join()).not.toMatch(/hunter2-(first|other|rotated)/);
+    await user.begin("Back up now: shop_api", "Equivalent command");
+    await user.finish("Back up now", "Backed up shop_api");
+    await user.check(/^Today, /);
+    expect(await user.button(/^Restore/).count()).toBe(0);
+    await user.link(/^shop_settings/).click();
+    await user.check("color = blue");
   });
 
-  test("is warned of what a deployment takes away, and is not offered a restore", async () => {
-    await page.keyboard.press("Escape");
-    await visit("stacks/shop");
-    await plan(file.replace(/environment: \{ MODE.*/, "env_file: .env"), "");
-    await see(/its field is empty/);
-    await field("Variables").fill("TOKEN=first-token");
-    await submit();
-    await see(/undoes the last update of secret shop_token/);
-    await see(/removes MODE from the environment of shop_api/);
-    await button("Cancel").click();
-    const other = join(swarm.directory, "other.yaml");
+  test("is warned of what a deployment takes away, and must accept a risk", async () => {
+    // The warnings may not depend on the latest revision, which then has only this service.
+    const other = join(lab.swarm.directory, "other.yaml");
     const idle = "{ image: swarmkit-test:latest, network_mode: none, deploy: { replicas: 0 } }";
     writeFileSync(other, `services: { other: ${idle} }`);
     await ctl(`stack deploy --file ${other} shop`);
-    await plan(file.replace(/environment: \{ MODE.*/, "environment: [MODE]"), "TOKEN=first-token");
-    await see(/undoes the last update of secret shop_token/);
-    await see(/removes MODE from the environment of shop_api/);
-    await button("Cancel").click();
-    await visit("backups");
-    await page
-      .getByRole("row", { name: /shop_api/ })
-      .first()
-      .waitFor();
-    expect(await button(/^Restore/).count()).toBe(0);
+    await user.visit("stacks/shop/edit");
+    await editor().fill(file.replace(/environment: \{ MODE.*/, ""));
+    await user.begin("Deploy", "removes MODE from the environment of shop_api");
+    const risk = user.dialog.getByRole("checkbox", { name: /shop_token would return to data/ });
+    await user.button("Deploy").click();
+    await risk.and(user.page.locator(":invalid:focus")).waitFor();
   });
 });
 
 describe.runIf(isPossible)("a viewer", () => {
-  test("has no button, and the managers refuse every action", async () => {
-    await logIn("vic", "stacks");
+  beforeAll(() => logIn("vic --role viewer"));
+
+  test("has no button, and gets no stored file or value in any message", async () => {
+    const actions = user.page
+      .getByRole("main")
+      .getByRole("button", { name: /^(Roll|Re[ms]|Back up|Rot|Change|Show:|Deploy)/ });
     for (const path of ["stacks/shop", "stacks/shop/history", "stacks/shop/data", "backups"]) {
-      await visit(path);
-      await check(/shop_api/);
-      expect(await page.locator("main button.button").count()).toBe(0);
+      await user.visit(path);
+      await user.see(/shop_api/);
+      expect(await actions.count()).toBe(0);
     }
-    const { hash, host, origin } = new URL(servers.get("vic").url);
-    const session = connectPage({
-      url: `ws://${host}/socket`,
-      key: new URLSearchParams(hash.slice(1)).get("key"),
-      createSocket: (url) => new WebSocket(url, { headers: { origin } }),
-    });
+    await user.visit("services/shop_api/inspect");
+    await user.see("MODE");
+    await user.visit("stacks/shop/edit");
+    await user.check("Files and variables are hidden");
+    expect(user.messages.join()).not.toMatch(/hunter2|onerror|by keyboard|color = blue/);
+  });
+
+  test("is refused every action and every secret by the managers", async () => {
+    const session = lab.connect(server);
     const backupId = (await ctl("backup ls shop_api --format {{.ID}}")).split("\n")[0];
-    const variables = "MODE=other\nTOKEN=x";
     for (const action of [
-      { kind: "deploy", stack: "shop", file, variables, message: "", prunes: true },
+      await toDeployment(session, file),
       { kind: "rollback-stack", stack: "shop", revision: 1 },
       { kind: "rotate-secret", name: "shop_token", data: "x" },
       { kind: "back-up", name: "shop_api" },
@@ -256,43 +246,52 @@ describe.runIf(isPossible)("a viewer", () => {
     ]) {
       const planned = await session.plan(action);
       const outcome = planned.ok ? await session.apply(action, planned.value.basis) : planned;
-      expect(JSON.stringify(outcome), action.kind).toMatch(/"ok":false.*viewer/);
+      expect.soft(JSON.stringify(outcome), action.kind).toMatch(/"ok":false.*viewer/);
     }
-    for (const [name, request] of [
-      ["users", {}],
-      ["audit", { text: "" }],
-    ])
-      expect(JSON.stringify(await session.query(name, request))).toMatch(/"ok":false.*viewer/);
-    session.close();
+    for (const [name, request] of Object.entries({
+      users: {},
+      audit: { text: "" },
+      variableValue: { stack: "shop", name: "MODE", file: "" },
+    }))
+      expect.soft(JSON.stringify(await session.query(name, request))).toMatch(/"ok":false.*viewer/);
   });
 });
 
 describe.runIf(isPossible)("an admin", () => {
-  test("verifies a backup and restores the data", async () => {
-    await inTask("echo damaged > /data/value");
-    await logIn("ada", "backups?q=shop_api");
-    await button("Verify: shop_api").click();
-    await see("swarmctl backup verify");
-    await finish("Verified the backup of shop_api");
-    await check(/· verified/);
-    await button(/^Restore: /)
-      .first()
-      .click();
-    await check("replaces its data with the backup");
-    await finish("Restored shop_api");
+  beforeAll(() => logIn("ada --role admin"));
+
+  test("restores yesterday's data in four clicks from the overview, and undoes it in two", async () => {
+    await inTask("echo later > /data/value");
+    // The manager stamps a backup with the real time, so the browser's clock moves forward instead.
+    const { backups } = await lab.swarm.local.api.use((it) =>
+      it.call("ListBackups", { service: "shop_api" }),
+    );
+    const date = new Date(backups[0]?.timeMs ?? 0);
+    await user.page.clock.setFixedTime(date.setDate(date.getDate() + 1));
+    const restore = await user.countClicks(async () => {
+      await user.link("shop").click();
+      await user.link("Data").click();
+      await user.begin(/^Restore: shop_api, Yesterday/, "replaced by the backup");
+      await user.confirm("Restore", "Restored shop_api");
+    });
     expect(await inTask("cat /data/value")).toBe("kept\n");
+    const undo = await user.countClicks(async () => {
+      await user.begin("Undo restore", "replaced by the old copy");
+      await user.finish("Put back", "Undid the restore of shop_api");
+    });
+    expect(await inTask("cat /data/value")).toBe("later\n");
+    expect({ restore, undo }).toEqual({ restore: 4, undo: 2 });
+    await user.check("Before data was put back");
   });
 
-  test("finds the author in the audit log, and revokes the key", async () => {
-    await visit("audit");
-    await page.getByRole("searchbox").fill("updateservice SHOP_API");
-    await expect.poll(() => page.getByText("AddUser").count()).toBe(0);
-    await check("UpdateService shop_api");
-    await page.getByRole("listitem").filter({ hasText: "dana" }).getByRole("link").first().click();
-    await check("deployer of shop");
-    await button(/^Revoke key: /).click();
-    await see("swarmctl user revoke --key");
-    await finish(/^Revoked key \w+ of dana/);
-    expect(await ctl("user ls --keys")).not.toMatch(/^\w+ +dana /m);
+  test("verifies a backup by keyboard, and reaches a restore", async () => {
+    await user.press(user.button("Verify: shop_api"));
+    await user.check("Equivalent command");
+    await user.press(user.button("Verify"));
+    await user.seeVerdict("Verified the backup of shop_api");
+    await user.escape();
+    await user.see(/verified/);
+    await user.press(user.button(/^Restore: shop_api/));
+    await user.press(user.dialog.getByRole("button", { name: "Restore", exact: true }), "");
   });
 });

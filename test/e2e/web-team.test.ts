@@ -1,203 +1,121 @@
 // The team's web UI in Chromium, with a manager, a real engine and an OpenID Connect provider. A TLS proxy stands in for
 // the gateway, which test/integration/gateway-web.test.ts has. The tests share a swarm, in order.
 import { once } from "node:events";
+import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { pipeline } from "node:stream";
-import { createServer, type Server } from "node:tls";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import {
-  createKeyCertificate,
-  createUserKey,
-} from "../../packages/swarmctl/src/client/tls/user-key.ts";
-import { launchChromium } from "../../scripts/lib/browser/chromium.ts";
-import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
-import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { createServer } from "node:tls";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import * as userKey from "../../packages/swarmctl/src/client/tls/user-key.ts";
 import { freePort } from "../../scripts/lib/swarm/local-swarm.ts";
-import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 import { type AccountName, OidcProvider } from "../lib/servers/oidc-provider.ts";
-import { TestSwarm } from "../lib/swarm/test-swarm.ts";
-import { findAxeViolations, openPage, startWeb, type WebCommand } from "../lib/swarm/web-page.ts";
-import { dockerWorkload } from "../lib/swarm/workload.ts";
+import { volume, WebLab } from "../lib/swarm/web-lab.ts";
+import type { WebCommand } from "../lib/swarm/web-page.ts";
+import type { Visitor } from "../lib/swarm/web-visitor.ts";
 
-const what = "the team's web UI";
-const isPossible = hasEngineFor(what) && hasProgramsFor(what, ["chromium"]);
-const volume = `data${process.pid}`;
-const password = "hunter2-in-the-environment";
+// The browser reports the connections that fail when a session ends.
+const expectedErrors = /^WebSocket|net::ERR_/;
+const lab = new WebLab({ what: "the team's web UI", secrets: /hunter2|#login=/, expectedErrors });
+const { create, ctl, isPossible } = lab;
 
-let swarm: TestSwarm;
 let provider: OidcProvider;
-let browser: Browser;
-let proxy: Server;
 let origin: string;
 let server: WebCommand;
 let startServer: () => Promise<WebCommand>;
+let taskId: string;
 let alice: Visitor;
 let bob: Visitor;
-const visitors: Visitor[] = [];
 
-const ctl = (line: string) => swarm.local.mustCtl(...line.split(" "));
-const replicasOf = async (name: string) =>
-  (await swarm.services()).find(({ spec }) => spec.annotations.name === name)?.spec.replicated
-    ?.replicas;
-
-/** A browser profile of its own. */
-class Visitor {
-  readonly page: Page;
-  readonly errors: string[];
-  /** Everything that the server has sent over WebSockets. */
-  received = "";
-
-  constructor({ page, errors }: { page: Page; errors: string[] }) {
-    this.page = page;
-    this.errors = errors;
-    page.on("websocket", (socket) =>
-      socket.on("framereceived", ({ payload }) => {
-        this.received += payload;
-      }),
-    );
-  }
-
-  static async open(url: string): Promise<Visitor> {
-    const visitor = new Visitor(await openPage(browser, url));
-    visitors.push(visitor);
-    return visitor;
-  }
-
-  button = (name: string | RegExp) => this.page.getByRole("button", { name, exact: true });
-  see = (text: string | RegExp) => this.page.getByText(text).first().waitFor();
-
-  async logIn(account: AccountName): Promise<void> {
-    await this.button(/^Log in with 127/).click();
-    await provider.logIn(this.page, account);
-  }
-
-  /** Returns the buttons beside the heading. */
-  async visit(path: string): Promise<readonly string[]> {
-    await this.page.goto(new URL(`/#/${path}`, this.page.url()).href);
-    await this.page.locator("h1:focus").waitFor();
-    await this.page.locator(".spinner").first().waitFor({ state: "detached" });
-    return await this.page.locator(".page-head button").allTextContents();
-  }
-
-  /** Opens every screen that makes a query, and returns the warnings and errors on them. */
-  async tour(service: string): Promise<readonly string[]> {
-    const tabs = ["", "tasks", "logs", "logs?range=all", "history", "events", "inspect"];
-    const paths = [
-      ...["overview", "services", "nodes", "jobs", "routes", "volumes", "events"],
-      ...["networks", "secrets", "configs", "backups", "services?stack=shop"],
-      ...["stacks", "stacks/shop", "stacks/shop/routes", "stacks/shop/data", "stacks/shop/history"],
-      ...tabs.map((tab) => `services/${service}/${tab}`),
-      ...["", "tasks", "events", "inspect"].map((tab) => `nodes/manager-1/${tab}`),
-      ...["", "logs", "logs?range=all", "inspect"].map((tab) => `tasks/${taskId}/${tab}`),
-    ];
-    const alerts: string[] = [];
-    for (const path of paths) {
-      await this.page.goto(new URL("/#/none", this.page.url()).href);
-      await this.see(/not found|does not exist/i);
-      await this.visit(path);
-      alerts.push(...(await this.page.getByRole("alert").allTextContents()));
-    }
-    return alerts.filter(
-      (text) => !/(gateway is|backups are) disabled|the history starts with/.test(text),
-    );
-  }
+async function logIn(visitor: Visitor, account: AccountName): Promise<void> {
+  await visitor.button(/^Log in with 127/).click();
+  await provider.logIn(visitor.page, account);
 }
 
-let taskId: string;
+/** Opens a screen afresh, and returns those of its buttons that change a node or a service. */
+async function load({ page, see, visit }: Visitor, path: string): Promise<readonly string[]> {
+  await visit("none");
+  await see(/not found|does not exist/i);
+  await visit(path);
+  await page.locator("h1:focus", { hasNotText: /not found/i }).waitFor();
+  await page.locator(".spinner").first().waitFor({ state: "detached" });
+  return await page.getByRole("button", { name: /^(Drain|Change|Scale|Remove)/ }).allTextContents();
+}
+
+/** Opens every screen that makes a query, and returns the warnings and errors on them. */
+async function tour(visitor: Visitor): Promise<readonly string[]> {
+  const tabs = (path: string, all: string) => ["", ...all.split(" ")].map((it) => `${path}/${it}`);
+  const alerts: string[] = [];
+  for (const path of [
+    ..."overview stacks services nodes jobs routes volumes events".split(" "),
+    ..."networks secrets configs backups services?stack=shop".split(" "),
+    ...tabs("stacks/shop", "logs routes data history edit"),
+    ...tabs("services/shop_web", "tasks logs logs?range=all history events inspect"),
+    ...tabs("nodes/manager-1", "tasks events inspect"),
+    ...tabs(`tasks/${taskId}`, "logs logs?range=all inspect"),
+  ]) {
+    await load(visitor, path);
+    alerts.push(...(await visitor.page.getByRole("alert").allTextContents()));
+  }
+  return alerts.filter((it) => !/gateway is disabled|the history starts with/i.test(it));
+}
 
 beforeAll(async () => {
   if (!isPossible) return;
-  const [usersAddress, port] = [`127.0.0.1:${await freePort()}`, await freePort()];
-  const workload = await dockerWorkload(testEngine);
-  const flags = [...workload.flags, "--listen-users", usersAddress];
-  swarm = await TestSwarm.start({ ...workload, flags }, 0);
-  const key = createUserKey();
-  proxy = createServer({ key, cert: createKeyCertificate(key) }, (socket) =>
+  const [key, port] = [userKey.createUserKey(), await freePort()];
+  const proxy = createServer({ key, cert: userKey.createKeyCertificate(key) }, (socket) =>
     pipeline(socket, connect(port, "127.0.0.1"), socket, () => undefined),
   );
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   origin = `https://ops.test:${(proxy.address() as AddressInfo).port}`;
   provider = await OidcProvider.start([`${origin}/callback`]);
-  const stack = (name: string) => ["--label", `com.docker.stack.namespace=${name}`];
-  const shopId = await swarm.create(
-    "shop_web",
-    1,
-    ...stack("shop"),
-    "--env",
-    `KEY=${password}`,
-    "--mount",
-    `type=volume,source=shop_${volume},target=/data`,
-  );
-  await swarm.create("blog_web", 1, ...stack("blog"));
+  const stack = "--label=com.docker.stack.namespace";
+  const mount = `--mount=type=volume,source=shop_${volume},target=/data`;
+  const shopId = await create("shop_web", 1, `${stack}=shop`, "--env=KEY=hunter2", mount);
+  await create("blog_web", 1, `${stack}=blog`);
   // Only tells `web link` the address.
-  await swarm.create("swarmkit-web", 0, "--env", `SWARM_WEB_ORIGIN=${origin}`);
+  await create("swarmkit-web", 0, "--env", `SWARM_WEB_ORIGIN=${origin}`);
   const rule = `--issuer ${provider.issuer} --client-id ${provider.clientId}`;
   await ctl(`login-rule add ops ${rule} --claim groups=ops --role admin`);
   await ctl(`login-rule add staff ${rule} --claim groups=staff --role deployer --stack shop`);
-  const known = await swarm.local.api.use((client) => client.call("ListManagers", {}));
+  const known = await lab.swarm.local.api.use((client) => client.call("ListManagers", {}));
   const environment = {
     SWARM_WEB_ORIGIN: origin,
     // The first manager is down.
-    SWARM_WEB_MANAGERS: `127.0.0.1:${await freePort()},${usersAddress}`,
+    SWARM_WEB_MANAGERS: `127.0.0.1:${await freePort()},${lab.usersAddress}`,
     SWARM_WEB_ROOT_CA: known.rootCertificate,
   };
-  startServer = () => startWeb(environment, "serve", "--address", "127.0.0.1", "--port", `${port}`);
+  startServer = () => lab.serve(environment, "serve", "--address=127.0.0.1", `--port=${port}`);
   server = await startServer();
-  browser = await launchChromium();
-  taskId = (await swarm.untilRunning(shopId, 1))[0]?.id ?? "";
-});
-
-afterEach(async ({ task }) => {
-  for (const { errors, page } of visitors) {
-    if (task.result?.state === "fail")
-      process.stderr.write(`A page shows:\n${await page.locator("body").ariaSnapshot()}\n`);
-    // The browser reports the connections that fail when a session ends.
-    expect(errors.splice(0).filter((text) => !/^WebSocket|net::ERR_/.test(text))).toEqual([]);
-  }
-});
-
-afterAll(async () => {
-  await browser?.close();
-  await server?.stop();
-  proxy?.close();
-  await provider?.stop();
-  await swarm?.destroy();
-  if (isPossible)
-    await callEngine(testEngine, { method: "DELETE", path: `/volumes/shop_${volume}?force=1` });
+  taskId = (await lab.swarm.untilRunning(shopId, 1))[0]?.id ?? "";
+  return () => Promise.all([proxy.close(), provider.stop()]);
 });
 
 describe.runIf(isPossible)("a team", () => {
   test("two people log in at the provider, and see and do different things", async () => {
-    alice = await Visitor.open(`${origin}/#/services`);
-    await alice.button(/^Log in with/).waitFor();
-    expect(await findAxeViolations(alice.page)).toEqual([]);
-    await alice.logIn("alice");
+    alice = await lab.open(`${origin}/#/services`);
+    await alice.check(/^Log in with/);
+    await logIn(alice, "alice");
     await alice.see("blog_web");
     expect(alice.page.url()).toBe(`${origin}/#/services`);
-    expect(await findAxeViolations(alice.page)).toEqual([]);
-    expect(await alice.visit("nodes/manager-1")).toEqual(["Drain", "Change labels"]);
-
-    bob = await Visitor.open(origin);
-    await bob.logIn("bob");
+    bob = await lab.open(origin);
+    await logIn(bob, "bob");
     await bob.see("deployer of shop");
-    expect(await bob.visit("nodes/manager-1")).toEqual([]);
-    expect(await bob.visit("services/shop_web/console")).toContain("Scale");
+    expect(await load(bob, "nodes/manager-1")).toEqual([]);
+    await bob.visit("services/shop_web/console");
     await bob.see("Your role does not allow a shell");
     await bob.button("Scale").click();
-    await bob.page.getByRole("dialog").locator("input").fill("2");
+    await bob.field("Replicas").fill("2");
     await bob.see("from 1 to 2");
-    await bob.page.getByRole("dialog").getByRole("button", { name: "Scale" }).click();
+    await bob.finish("Scale", "Scaled shop_web to 2 replicas");
     await alice.visit("services/shop_web");
     await alice.see("2 of 2 tasks running");
-    expect(await replicasOf("shop_web")).toBe(2);
-    expect(await ctl("audit")).toMatch(/bob@example\.com.*UpdateService/);
   });
 
   test("every screen works for a deployer, and none shows another stack", async () => {
-    expect(await bob.tour("shop_web")).toEqual([]);
-    expect(bob.received).toContain(`shop_${volume}`);
-    expect(bob.received).not.toMatch(/blog|swarmkit-web/);
+    expect(await tour(bob)).toEqual([]);
+    expect(await bob.link("Audit").count()).toBe(0);
+    expect(bob.messages.join()).toContain(`shop_${volume}`);
+    expect(bob.messages.join()).not.toMatch(/blog|swarmkit-web/);
   });
 
   test("an open page follows a change of its user's rights", async () => {
@@ -209,20 +127,103 @@ describe.runIf(isPossible)("a team", () => {
     await bob.see("42x");
   });
 
-  test("a revocation clears the page, and names the reason", async () => {
-    await ctl("user revoke bob@example.com");
+  test("an admin finds an author in the audit log, and revoking the key clears its page", async () => {
+    await alice.visit("audit?q=updateservice SHOP_WEB");
+    await alice.check(/bob@example\.com\S* updated service shop_web/);
+    await alice.page.getByRole("listitem").filter({ hasText: "bob@" }).getByRole("link").click();
+    await alice.check("deployer of shop");
+    await alice.begin(/^Revoke key: /, "Equivalent command");
+    await alice.finish("Revoke", /^Revoked key \w+ of bob/);
     // The banner of a lost connection gives the reason too, before the login screen replaces the page.
     await bob.button(/^Log in with 127/).waitFor();
-    await bob.see(/The key of bob@example\.com\S* has been revoked/);
+    await bob.check(/The key of bob@example\.com\S* has been revoked/);
     expect(await bob.page.content()).not.toContain("shop_web");
-    expect(await findAxeViolations(bob.page)).toEqual([]);
-    expect(await alice.visit("nodes/manager-1")).toEqual(["Drain", "Change labels"]);
+    expect(await load(alice, "nodes/manager-1")).toContain("Drain");
+    await lab.close(bob);
   });
 });
 
+describe.runIf(isPossible)("an admin", () => {
+  test("invites a viewer in six clicks, who logs in once and can read every screen", async () => {
+    await alice.visit("overview");
+    await alice.page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    const clicks = await alice.countClicks(async () => {
+      await alice.link("More").click();
+      await alice.link("Users").click();
+      await alice.begin("Invite a person", "Role");
+      await alice.page.keyboard.type("carol");
+      await alice.button("Show plan").click();
+      await alice.confirm("Invite", "logs in once, as carol");
+      await alice.begin("Copy", "Copied");
+    });
+    expect(clicks).toBe(6);
+    const link: string = await alice.page.evaluate("navigator.clipboard.readText()");
+    await alice.escape();
+    const [carol, late] = [await lab.open(link), await lab.open(link)];
+    await carol.press(carol.button("Log in with this link"));
+    await carol.see(/^viewer$/);
+    expect(carol.page.url()).toBe(`${origin}/`);
+    for (const it of [alice, carol])
+      expect(await it.readStorage()).not.toContain(link.split("=")[1]);
+    await late.button("Log in with this link").click();
+    await late.check("the link has been used");
+    expect(await load(carol, "services/blog_web")).toEqual([]);
+    expect(await tour(carol)).toEqual([]);
+    expect(carol.messages.join()).not.toContain("hunter2");
+    const hasKey = async () => /carol/.test(await ctl("user ls --keys"));
+    expect(await hasKey()).toBe(true);
+    await carol.button("Log out").click();
+    await carol.see("You have logged out");
+    await lab.swarm.until("the key to be revoked", async () => !(await hasKey()) || undefined);
+    await lab.close(carol, late);
+  });
+
+  test.each([
+    [
+      "users",
+      "Invite a person",
+      { Name: "dan", Role: "Dep", Stacks: "blog" },
+      "Invite",
+      /logs in once, as dan/,
+    ],
+    ["users", "Change role: dan", { Role: "Adm" }, "Change role", /^dan is now admin/],
+    ["users", "Login link: dan", {}, "Create link", /logs in once/],
+    ["users", "Remove: carol", {}, "Remove", /carol/],
+    ["secrets", "Create secret", { Name: "pin", Value: "hunter2" }, "Create secret", /^Created/],
+  ])("uses the keyboard alone on %s: %s", (path, ...rest) =>
+    alice.visit(path).then(() => act(...rest)),
+  );
+
+  test("adds, tests and removes a receiver, whose URL is never sent back", async () => {
+    const hook = createHttpServer((_, response) => response.end());
+    onTestFinished(() => void hook.close());
+    await once(hook.listen(0, "127.0.0.1"), "listening");
+    const URL = `http://127.0.0.1:${(hook.address() as AddressInfo).port}/hunter2`;
+    await alice.visit("notifications");
+    await act("Add receiver", { Name: "chat", URL }, "Add receiver", /^Added receiver chat/);
+    await alice.check(/slack/);
+    await act("Send test: chat", {}, "Send test", /chat/);
+    await act("Remove: chat", {}, "Remove", /^Removed receiver chat/);
+    expect(alice.messages.join()).not.toContain("hunter2");
+  });
+});
+
+/** Takes an action from its button to its verdict, by keyboard. */
+async function act(start: string, inputs: object, label: string, verdict: RegExp): Promise<void> {
+  const { button, dialog, field } = alice;
+  await alice.press(button(start));
+  await dialog.waitFor();
+  for (const [name, text] of Object.entries(inputs)) await alice.press(field(name), text);
+  if (Object.keys(inputs).length > 0) await alice.press(button("Show plan"));
+  await alice.check("Equivalent command");
+  await alice.press(button(label));
+  await alice.seeVerdict(verdict);
+  await alice.escape();
+}
+
 describe.runIf(isPossible)("logins", () => {
   test("a callback logs in only the browser that has begun the login", async () => {
-    const [victim, other] = [await Visitor.open(origin), await Visitor.open(origin)];
+    const [victim, other] = [await lab.open(origin), await lab.open(origin)];
     const begin = async ({ page }: Visitor): Promise<string> => {
       const request = { method: "POST", body: `${provider.issuer} ${provider.clientId}` };
       const send = `fetch("/login/begin", ${JSON.stringify(request)})`;
@@ -238,41 +239,6 @@ describe.runIf(isPossible)("logins", () => {
     await victim.see(/unexpected "state"/);
     await other.page.goto(callback.href);
     await other.see("alice@example.com");
-  });
-
-  test("a link logs a viewer in once, who can read every screen until logging out", async () => {
-    await ctl("user add carol --role viewer");
-    const link = (await ctl("web link --user carol")).trim();
-    const [carol, late] = [await Visitor.open(link), await Visitor.open(link)];
-    await carol.button("Log in with this link").click();
-    await carol.see("viewer");
-    expect(carol.page.url()).toBe(`${origin}/`);
-    await late.button("Log in with this link").click();
-    await late.see("the link has been used");
-
-    expect(await carol.visit("services/blog_web")).toEqual([]);
-    expect(await carol.tour("shop_web")).toEqual([]);
-    expect(carol.received).not.toContain(password);
-    const countKeys = async () =>
-      (await swarm.local.api.use((client) => client.call("ListUsers", { name: "carol" }))).users[0]
-        ?.keys.length;
-    expect(await countKeys()).toBe(2);
-    await carol.button("Log out").click();
-    await carol.see("You have logged out");
-    await swarm.until("the key to be revoked", async () => (await countKeys()) === 1 || undefined);
-  });
-
-  test("plain `swarmctl web` has the rights of its user's key", async () => {
-    const credential = await ctl("user add dave --role deployer --stack blog");
-    const web = await startWeb({ SWARM_CREDENTIAL: credential.trim() });
-    try {
-      const dave = await Visitor.open(web.url);
-      await dave.see("deployer of blog");
-      expect(await dave.visit("services/blog_web")).toContain("Scale");
-      expect(await dave.visit("nodes/manager-1")).toEqual([]);
-    } finally {
-      await web.stop();
-    }
   });
 
   test("a restart of the server returns to the login screen", async () => {

@@ -12,7 +12,7 @@ const isPossible = hasEngineFor("the web UI") && hasProgramsFor("the web UI", ["
 test.runIf(isPossible)("a user opens a service in the browser and scales it", async () => {
   const swarm = await TestSwarm.start(await dockerWorkload(testEngine), 0);
   onTestFinished(() => swarm.destroy());
-  const serviceId = await swarm.create("shop", 1);
+  await swarm.create("shop", 1);
   const web = await startWeb(swarm.local.manager);
   onTestFinished(() => web.stop());
   const browser = await launchChromium();
@@ -21,11 +21,11 @@ test.runIf(isPossible)("a user opens a service in the browser and scales it", as
 
   await page.getByRole("link", { name: "shop", exact: true }).first().click();
   await page.getByRole("button", { name: "Scale", exact: true }).click();
-  await page.locator("input:focus").fill("2");
+  await page.getByRole("spinbutton", { name: "Replicas" }).fill("2");
   await page.getByText("from 1 to 2").first().waitFor();
   await page.keyboard.press("Enter");
-  await swarm.untilRunning(serviceId, 2);
   await page.getByRole("main").getByText("2 of 2 tasks running").first().waitFor();
+  await page.getByRole("heading", { name: "Scaled shop to 2 replicas" }).waitFor();
   expect(await findAxeViolations(page)).toEqual([]);
   expect(errors).toEqual([]);
 });

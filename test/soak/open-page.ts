@@ -25,11 +25,7 @@ export class OpenPage {
     cleanUp(web.stop);
     const browser = await launchChromium();
     cleanUp(() => browser.close());
-    const { page } = await openPage(browser, web.url);
-    await page
-      .getByRole("link", { name: /^Services/ })
-      .first()
-      .click();
+    const { page } = await openPage(browser, `${web.url}/services`);
     return new OpenPage(page, await page.context().newCDPSession(page), web.pid);
   }
 

@@ -67,7 +67,8 @@ const rulesByTheme = { light: undefined, dark: ["color-contrast", "link-in-text-
 
 /** Runs axe on the current screen in both themes. */
 export async function findAxeViolations(page: Page): Promise<readonly string[]> {
-  await page.locator(".spinner").first().waitFor({ state: "detached" });
+  // The spinner of an action in progress does not mean that content is still missing.
+  await page.locator(".spinner:not(.verdict *)").first().waitFor({ state: "detached" });
   if (await page.evaluate("typeof axe === 'undefined'")) await page.evaluate(axe.source);
   const found: string[] = [];
   for (const colorScheme of ["light", "dark"] as const) {
