@@ -27,6 +27,9 @@ export async function reloadIfLoggedOut(): Promise<void> {
 }
 
 export function logOut(): void {
+  // The login screen saves the address, and the next person would start there.
+  // It is cleared first, because the closing socket can reload the page before the answer arrives.
+  history.replaceState(null, "", "/");
   void callLogin("logout").then((outcome) => {
     if (outcome.ok) location.reload();
     else alert(`You are still logged in: ${outcome.failure.why}.`);
