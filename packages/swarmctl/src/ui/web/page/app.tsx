@@ -3,7 +3,7 @@ import { Suspense, useDeferredValue, useEffect } from "react";
 import { isAdmin } from "../../../view-model/rights.ts";
 import { AdviceButton } from "./components/advice.tsx";
 import { ErrorBoundary, onDemand } from "./components/error-boundary.tsx";
-import { PageHead } from "./components/layout.tsx";
+import { Card, PageHead } from "./components/layout.tsx";
 import { Empty, Loading, Notice, Standalone } from "./components/states.tsx";
 import { capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
@@ -161,7 +161,9 @@ function ForAdmins({ title }: { title: string }) {
   return (
     <>
       <PageHead title={title} />
-      <Empty icon="secrets" title="Only administrators can open this screen" />
+      <Card>
+        <Empty icon="secrets" title="Only administrators can open this screen" />
+      </Card>
     </>
   );
 }

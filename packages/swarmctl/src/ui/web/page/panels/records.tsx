@@ -158,7 +158,12 @@ export function Inspect(reference: ObjectReference) {
   return (
     <Card title="Inspect">
       <Answered answer={useQuery("describe", reference)}>
-        {({ text }) => <pre className="card-body">{text}</pre>}
+        {({ text }) => (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll the text.
+          <pre className="card-body inspect" tabIndex={0}>
+            {text}
+          </pre>
+        )}
       </Answered>
     </Card>
   );

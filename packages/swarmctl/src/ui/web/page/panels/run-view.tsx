@@ -220,6 +220,7 @@ function Copy({ label, value }: NonNullable<Verdict["copy"]>) {
       <label className="stack labeled grow">
         {label}
         <input
+          autoComplete="off"
           className="field code"
           readOnly
           value={value}
