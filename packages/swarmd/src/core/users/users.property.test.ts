@@ -427,6 +427,9 @@ test("a chain of invitations is traced after its logins have expired, and a used
     value: { issued: { items: [{ kind: "invitation", id: "link-ben", createdBy: "ann" }] } },
   });
   expect(world.run(useLink, { digest: "ben", keyId: ben }).ok).toBe(true);
-  expect(world.run(revokeUser, { name: "ben", keyId: "link-ben" }).ok).toBe(true);
+  invite("ann", ben);
+  expect(world.run(revokeUser, { name: "ben", keyId: "link-ben" })).toMatchObject({
+    value: { issued: { items: [{ kind: "invitation", id: "link-ann", createdBy: "ben" }] } },
+  });
   expect(world.principalOf(ben).kind).toBe("guest");
 });

@@ -176,7 +176,8 @@ export function revokeUser(
   }
   for (const [id] of keys) revokeKey(tx, id, wallNow);
   // The swarm does not record with which of a person's logins something was issued.
-  const keyPrefix = name.includes("#") ? "" : request.keyId;
+  const [loginId] = keys.find(([id]) => !id.startsWith(request.keyId)) ?? [];
+  const keyPrefix = name.includes("#") ? "" : (loginId ?? request.keyId);
   return succeed({
     name,
     keyIds: keys.flatMap(([id, { origin }]) => (origin === "unused-link" ? [] : id)),
