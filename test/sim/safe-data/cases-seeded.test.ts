@@ -273,6 +273,6 @@ test("a verification that still reads a directory does not hide that old copy", 
     "wait 1; file accept db /a=/srv/files /c=own image=store method=dump roles=none; safe; flags yes db replicas=3; flags yes db /a=./media; wait 6; backup db; wait 6; backup db; wait 6; ctl accept node update h1 --availability pause; file accept db /b=/srv/files; ctl script node activate h1";
   const { world } = await runSequence({ seed: 840059, steps: steps.split("; ") });
   expect(world.log.join("\n")).toContain(
-    "'swarmctl volume revert /srv/shop/media --node h1' puts back",
+    "to get them back, run 'swarmctl volume revert /srv/shop/media --node h1'",
   );
 });

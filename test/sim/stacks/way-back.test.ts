@@ -319,6 +319,21 @@ test("stack rollback avoids a version that a service was rolled back from", asyn
   expect(await run("stack rollback --dry-run shop")).toContain("web:good-2 → web:exit-60");
 });
 
+test("an automatic rollback names the services that keep the new version", async () => {
+  const { follow, problemOf, run } = await start();
+  const deploy = (web: string, worker: string, exitCode: number) => {
+    const services = { web: { image: `web:${web}` }, worker: { image: `worker:${worker}` } };
+    const files = { "compose.yaml": JSON.stringify({ services }) };
+    return run("stack deploy shop", exitCode, { files });
+  };
+  await deploy("good-1", "good-1", 0);
+  await deploy("exit-1", "good-2", 8);
+  const [{ action, remedy, why }] = problemOf("web").reasons;
+  expect(why).toContain("shop_worker keeps the new version");
+  expect(action).toMatchObject({ kind: "rollback-stack" });
+  expect(await follow(remedy)).toEqual(["db:good-1", "web:good-1", "worker:good-1"]);
+});
+
 test("a stack that has never worked is offered no rollback", async () => {
   const { deploy, run } = await start();
   await run("stack rm --yes shop");

@@ -396,7 +396,7 @@ test("both lists, and a deployer, tell the truth about a volume that is no longe
   world.write("row");
   await world.list()[0]?.node.report();
   const { stderr } = await world.attempt({ db: { image: "box", volumes: ["/a"] } }, {}, user);
-  expect(stderr).toContain("if an administrator runs it");
+  expect(stderr).toContain("to get them back, ask an administrator to run");
   await world.ctl("stack rm shop");
   expect(await world.ctl("volume ls --local")).toMatch(/shop_data .* unmounted /);
   world.role = "deployer";

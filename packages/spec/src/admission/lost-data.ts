@@ -249,8 +249,8 @@ function offerOldCopy(
   if (!mountsOf(spec).some((it) => it.target === mount.target && it.source !== "" && isOnHost(it)))
     return "the files stay as an old copy";
   const revert = formatRevertCommand(binding.name, nodeName(binding.node));
-  const who = proposal.sees(undefined) ? "" : " if an administrator runs it";
-  return `the files stay as an old copy, which '${revert}' puts back${who}`;
+  const who = proposal.sees(undefined) ? "" : "ask an administrator to ";
+  return `the files stay as an old copy; to get them back, ${who}run '${revert}'`;
 }
 
 interface Loss extends Pick<DataChange, "reason" | "remedy" | "isOnlyRisk"> {

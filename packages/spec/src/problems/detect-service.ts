@@ -30,6 +30,7 @@ import {
   findFailedInUpdate,
   hasCurrentSpec,
   isRestored,
+  withRestOfStack,
 } from "./explain-update.ts";
 import type { Detection, Verdicts } from "./problem.ts";
 import { annotateRollback, findHookTask, hasOpenFailure } from "./release-history.ts";
@@ -249,10 +250,13 @@ function explainRelease(service: Service, { nowMs, state }: SwarmFacts): Cause<C
     title: hasFailed
       ? (outcomes[service.updateStatus?.state ?? ""] ?? failure)
       : "its update is paused",
-    reasons: explainUpdate(service, tasks, nowMs, wayBack, isRollback).map((reason) => ({
-      ...reason,
-      why: annotateRollback(reason.why, state, service),
-    })),
+    reasons: explainUpdate(service, tasks, nowMs, wayBack, isRollback).map((reason) =>
+      withRestOfStack(
+        { ...reason, why: annotateRollback(reason.why, state, service) },
+        service,
+        state,
+      ),
+    ),
     taskId: (hasFailed ? failed?.id : undefined) ?? "",
     changedAt: toMs(service.meta.updatedAt),
   };

@@ -1,20 +1,23 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
+import { deploymentRecords } from "../deployments/records.ts";
 import { isAvailable, isInOvertime } from "../health.ts";
 import { isEqual, isTaskDirty, isUpdatePaused, isWanted, shortenImageName } from "../index.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
 import { findHoldReason, findHookObstacle, revisionRecords } from "../releases/index.ts";
 import { listWrites } from "../releases/update-rules.ts";
-import { listRecords, type SwarmState, toSwarmState } from "../swarm-state.ts";
+import { stackOf } from "../stack/labels.ts";
+import { findRecord, listRecords, type SwarmState, toSwarmState } from "../swarm-state.ts";
 import { advise, keepAction } from "../text/action.ts";
+import { nameSome, serviceName } from "../text/names.ts";
 import { formatPast, toMs } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
 import { describeEnd, findRemedy, hasExitedEarly, suggestStartPeriod } from "./explain-failure.ts";
 import { describeOvertime } from "./explain-health-check.ts";
 import type { Reason } from "./reason.ts";
 import { phaseOf } from "./task-phase.ts";
-import { adviseWayBack, chooseWayBack, type WayBack } from "./way-back.ts";
+import { adviseWayBack, chooseWayBack, listServices, type WayBack } from "./way-back.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;
@@ -72,6 +75,27 @@ export function explainUpdate(
   const what = `the last update of ${name} ${rollback}`;
   if (end) return [{ why: `${what}: the new version ${end}`, ...next }];
   return [{ why: state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what, ...next }];
+}
+
+/** An automatic rollback covers one service, and leaves the others of its deployment on the new version. */
+export function withRestOfStack(reason: Reason, service: Service, state: SwarmState): Reason {
+  const stack = stackOf(service);
+  if (stack === undefined || service.updateStatus?.state !== "ROLLBACK_COMPLETED") return reason;
+  const { startedAt = Infinity } = findRecord(state, deploymentRecords, stack) ?? {};
+  const isUpdated = ({ updateStatus }: Service): boolean =>
+    toMs(updateStatus?.startedAt) >= startedAt;
+  const others = listServices(state, stack)
+    .filter((it) => isUpdated(it) && it.updateStatus?.state === "COMPLETED")
+    .map(serviceName);
+  if (!isUpdated(service) || others.length === 0) return reason;
+  const why = `${reason.why}; ${nameSome(others)} ${others.length > 1 ? "keep" : "keeps"} the new version`;
+  const wayBack = chooseWayBack(state, { service, stack });
+  const back =
+    wayBack.action?.kind === "rollback-stack" &&
+    adviseWayBack(wayBack, (run) => `run ${run} to undo the whole deployment`);
+  return back
+    ? { why, ...back, remedy: `${back.remedy}; before the next attempt: ${reason.remedy}` }
+    : { ...reason, why };
 }
 
 function hasPassedLate(message: string, tasks: readonly Task[]): boolean {

@@ -9,6 +9,7 @@ import { describeTrouble, isTransient } from "../../client/trouble.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { listProblems } from "../../operations/list-problems.ts";
 import { type NextMessage, watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
+import { withWayBack } from "../../view-model/advice/way-back.ts";
 import type { ListedSwarm, ViewStore } from "../../view-model/store.ts";
 import { withCancel } from "./scope.ts";
 
@@ -54,7 +55,7 @@ export async function startFeed(context: CommandContext, store: ViewStore): Prom
     async list() {
       const [swarm, problems] = await Promise.all([listSwarm(context), tryProblems(context)]);
       store.reset(swarm);
-      store.setProblems(problems);
+      store.setProblems(problems.map(withWayBack));
     },
     async follow(next) {
       const over = new AbortController();

@@ -1,3 +1,4 @@
+import { adviseWayBack, type Problem } from "@swarmkit/spec/problems";
 import { actionKinds, advise, formatAction, type Action as Remedy } from "@swarmkit/spec/text";
 import { expect, test } from "vitest";
 import { actionTable } from "../actions.ts";
@@ -7,6 +8,7 @@ import type { Access } from "../rights.ts";
 import type { ViewUpdate } from "../summaries.ts";
 import { toOffer } from "./offers.ts";
 import { classify, reword } from "./reword.ts";
+import { withWayBack } from "./way-back.ts";
 
 const rows = (...pairs: (readonly [string, string])[]) => ({
   set: pairs.map(([id, name]) => ({ id, name })),
@@ -40,6 +42,8 @@ function show(text: string, action?: Remedy, access = admin): string {
 
 test.each([
   ["run 'swarmctl task logs t1' to see why", "open [the logs of web.1](tasks/t1/logs) to see why"],
+  ["run 'swarmctl task logs t1' to see the logs", "open [the logs of web.1](tasks/t1/logs)"],
+  ["fix the cause, then run the command again", "fix the cause, then try again"],
   ["see 'swarmctl task why web.2'", "see [the status of web](services/s1)"],
   ["'swarmctl backup status' shows it", "[the backup status](backups) shows it"],
   ["Run 'swarmctl service update --force web'.", "Use [Restart on web](services/s1)."],
@@ -114,3 +118,21 @@ test.each(actionKinds)("the offer for %s is a valid action, or agrees with its p
   if (typeof offer === "string") expect(found?.place ? "link" : "terminal").toBe(offer);
   else expect(object({ ...actionTable[offer.kind].fields, kind: isText })(offer)).toBe(true);
 });
+
+test.each([
+  ["web", { kind: "rollback", name: "web" }, true],
+  ["shop_web", { kind: "rollback-stack", name: "shop", revision: 3 }, true],
+  ["shop_web", { kind: "rollback", name: "web" }, false],
+  ["blog_web", { kind: "rollback-stack", name: "shop" }, false],
+] as const)(
+  "a doubtful rollback is a button only on its own problem: %s, %j",
+  (name, action, is) => {
+    for (const risk of [undefined, "downgrade:web:/data"]) {
+      const reasons = [{ why: "", ...adviseWayBack({ action, data: ["./data"], risk }) }];
+      const [reason] = withWayBack({ name, reasons } as unknown as Problem).reasons;
+      expect(reason?.action).toEqual(is ? action : undefined);
+      const text = show(reason?.remedy ?? "", reason?.action);
+      expect(/can still read .*: if so, use <Roll back>; if not/.test(text)).toBe(is);
+    }
+  },
+);

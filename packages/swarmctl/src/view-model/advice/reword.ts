@@ -36,8 +36,10 @@ const tables = { nodes: "node", services: "service", stacks: "stack", tasks: "ta
 /** Longer texts are not searched, because the pattern can take quadratic time. */
 const lengthMax = 10_000;
 
-export function reword(text: string, remedy: Remedy | undefined, reader: Reader): readonly Part[] {
-  if (text.length > lengthMax) return [{ kind: "text", text }];
+export function reword(given: string, remedy: Remedy | undefined, reader: Reader): readonly Part[] {
+  if (given.length > lengthMax) return [{ kind: "text", text: given }];
+  // Without a quoted command, "the command" is the page's own action.
+  const text = given.includes("'") ? given : given.replace("run the command again", "try again");
   const parts: Part[] = [];
   const say = (words: string) => words !== "" && parts.push({ kind: "text", text: words });
   const missing = new Set<Right>();
@@ -60,7 +62,10 @@ export function reword(text: string, remedy: Remedy | undefined, reader: Reader)
     else parts.push({ kind: "name", text: part.text });
   }
   const [right] = missing.size > 1 ? (["swarm"] as const) : missing;
-  const rest = text.slice(end);
+  // The link says that itself.
+  const rest = text
+    .slice(end)
+    .replace(parts.at(-1)?.kind === "link" ? /^ to (?:see the logs|list \w+(?=[.;]|$))/ : "", "");
   say(right ? `${rest.replace(/\.$/, "")}. Ask ${nameHolder(right)} to do this.` : rest);
   return parts;
 }
@@ -78,7 +83,9 @@ function replace(
   const [program, ...words] = command.split(" ");
   const code = { part: { kind: "code", text: command }, verb: "run" } as const;
   if (program !== "swarmctl" || access === undefined) return code;
-  const offer = remedy && formatAction(remedy) === command ? toOffer(remedy, mirror) : "link";
+  // The action's plan asks for consent to each risk.
+  const [plain] = command.split(" --accept-risk ");
+  const offer = remedy && formatAction(remedy) === plain ? toOffer(remedy, mirror) : "link";
   if (typeof offer === "object") {
     const { label, right: usual } = actionTable[offer.kind];
     const right = remedy?.kind === "back-up-swarm" ? "swarm" : usual;
