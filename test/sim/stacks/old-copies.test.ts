@@ -11,7 +11,6 @@ import { toArchive } from "../node/memory-programs.ts";
 import { backupLabels } from "./backup-hosts.ts";
 import { server } from "./directory-hosts.ts";
 import { OldCopyHosts } from "./old-copy-hosts.ts";
-import { openPage } from "./open-page.ts";
 
 const create = "service create -d --restart-delay 1s --name db";
 const first = { file: "first" };
@@ -428,44 +427,4 @@ test("a database that was in no mount goes to its replica's volume at that path"
   expect([...node.kept]).toContain(name);
   await hosts.ctl(`volume revert ${name}`);
   expect([node.read("pg1"), node.read("pg2")]).toEqual([{}, first]);
-});
-
-test("the page's restore names what it replaces, and its undo puts all of that back", async () => {
-  const [saved, later] = [first, second];
-  const sources = ["shop_a", "/srv/shop/files", "shop_cache"];
-  const hosts = new OldCopyHosts();
-  const node = hosts.node("node-2");
-  const labels = { ...backupLabels, "swarmkit.ts.backup-exclude": "/cache" };
-  const volumes = ["a:/data", "./files:/files", "cache:/cache"];
-  const services = { db: { image: "db", volumes, deploy: { labels } } };
-  for (const name of sources) node.write(name, saved);
-  await hosts.ctl("stack deploy", JSON.stringify({ services, volumes: { a: {}, cache: {} } }));
-  const { card, context, plan, queries } = openPage(hosts);
-  expect((await card()).backups).toMatchObject([{ name: "shop_db", savedAt: 0 }]);
-  await hosts.enableBackups();
-  expect((await card()).backups).toMatchObject([{ state: "ok", isPartial: false }]);
-  for (const name of sources) node.write(name, later);
-
-  const { id: backupId } = hosts.repository.catalog.complete.find((it) => it.service === "shop_db");
-  const restore = await plan({ kind: "restore", name: "shop_db", backupId });
-  expect(restore.lines).toEqual([
-    "~ volume shop_a  replaced by the backup",
-    "~ directory ./files  replaced by the backup",
-    "Not changed: shop_cache, the service's image and settings",
-    expect.stringContaining("kept as an old copy"),
-  ]);
-  const { next } = await restore.apply();
-  expect(sources.map((name) => node.read(name))).toEqual([saved, saved, later]);
-  await expect(restore.apply()).rejects.toThrow("modified after the plan was made");
-
-  const serviceIds = [hosts.findService("shop_db").id];
-  const [data] = (await queries.data(context, { serviceIds }, undefined)).rows;
-  expect(data.mounts.map(({ name }) => name)).toEqual(["shop_a", "./files", "shop_cache"]);
-  expect(data.oldCopies).toMatchObject([{ reason: "restore", originals: ["./files", "shop_a"] }]);
-
-  const undo = await plan(next.action);
-  expect(undo.lines.filter((line) => line.endsWith("by the old copy"))).toHaveLength(2);
-  expect((await undo.apply()).text).toBe("Undid the restore of shop_db");
-  expect(sources.map((name) => node.read(name))).toEqual([later, later, later]);
-  await expect(undo.apply()).rejects.toThrow("modified after the plan was made");
 });

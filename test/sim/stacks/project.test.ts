@@ -371,9 +371,9 @@ describe("rolling back one service", () => {
   test("says so if it only undoes scaling", async () => {
     const project = await released(1, 2);
     await project.type("service scale web=2");
-    expect(await project.type("rollback web")).toMatch(
-      /keeps its version.*add --to 1, its own revision \(see /,
-    );
+    const output = await project.type("rollback web");
+    expect(output).toMatch(/keeps its version.*add --to 1, its own revision \(see /);
+    expect(output).not.toContain(project.service("web").id);
     expect(project.images("shop_web")).toBe("web:2");
   });
 

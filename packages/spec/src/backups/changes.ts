@@ -1,5 +1,6 @@
 // The text of `backup` events. Progress and repeated failures are not events.
 
+import { wireTexts } from "../text/wire-texts.ts";
 import type { CheckRecord } from "./checks.ts";
 import {
   type BackupStatus,
@@ -12,7 +13,7 @@ export function describeStatusChange(old: BackupStatus, status: BackupStatus): s
   const { backupId, bytes, error, isOverdue, warning } = status;
   if (status.removal !== "" && status.removal !== old.removal) return status.removal;
   if (backupId !== "" && backupId !== old.backupId)
-    return `saved ${backupId} (${bytes} bytes)${warning && `: ${warning}`}`;
+    return wireTexts.backupSaved.format(backupId, bytes, warning && `: ${warning}`);
   const parts = [
     hasLostSchedule(status) && !hasLostSchedule(old) && "schedule removed",
     isOverdue && !old.isOverdue && "overdue",
@@ -26,11 +27,14 @@ export function describeRestoreChange(
   restore: RestoreRecord,
 ): string | undefined {
   const { backupId, error, id, phase } = restore;
-  const subject = `restore${backupId && ` of ${backupId}`}`;
+  const describe = (change: string): string => {
+    if (restore.reverts.length > 0) return `revert to an old copy ${change}`;
+    return backupId ? wireTexts.restoreChanged.format(backupId, change) : `restore ${change}`;
+  };
   if (isRestoreActive(restore))
-    return old?.id === id && isRestoreActive(old) ? undefined : `${subject} started`;
+    return old?.id === id && isRestoreActive(old) ? undefined : describe("started");
   if (old?.id === id && old.phase === phase) return undefined;
-  return `${subject} ${phase}${phase === "failed" ? `: ${error}` : ""}`;
+  return describe(phase === "failed" ? `failed: ${error}` : phase);
 }
 
 export function describeCheckChange(old: CheckRecord, check: CheckRecord): string | undefined {

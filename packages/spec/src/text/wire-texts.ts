@@ -59,8 +59,12 @@ export const wireTexts = {
   /** Parts of the messages in the event history. */
   changedFields: define("changed: {}") as WireText,
   desiredState: define(" (desired {})") as WireText,
+  backupSaved: define("^saved {} ({} bytes){}") as WireText,
+  restoreChanged: define("^restore of {} {}") as WireText,
   nodeUnfit: define(" (unfit: {})") as WireText,
   nodePressure: define(" (pressure: {})") as WireText,
+  /** A line of a restore's notes: what is put back, and the quoted command. */
+  undoCommand: define("to put {} back, run {}") as WireText,
   noBackup: define("the service has no backup") as WireText,
   withRemedy: define("{}; {}") as WireText,
   connectionFailed: define("^connection {}") as WireText,

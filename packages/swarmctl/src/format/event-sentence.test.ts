@@ -41,6 +41,8 @@ test.each<[string, string, object, string]>([
     "Node web reported a problem | Pressure: disk",
   ],
   ["backup", "failed: 100% full", {}, "Backups of web: failed: 100% full"],
+  ["backup", "restore of a1 done", {}, "The restore of web finished | Backup a1"],
+  ["backup", "saved a1 (0 bytes)", {}, "A backup of web was saved | 0 B"],
   ["constructor", "", { action: "remove" }, "Constructor web was removed"],
 ])("%s: %s", (kind, message, parts, expected) => {
   const event = { kind, message, action: "update", nodeName: "n1", ...parts };

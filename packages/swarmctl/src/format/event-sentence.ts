@@ -2,6 +2,7 @@
 import type { SwarmEvent } from "@swarmkit/proto/types";
 import type { EventKind } from "@swarmkit/spec/events";
 import { wireTexts } from "@swarmkit/spec/text";
+import { formatBytes } from "./quantity.ts";
 
 export interface EventSentence {
   /** The texts before and after the object's name, which a page shows as a link. */
@@ -59,9 +60,7 @@ const wordings: Readonly<Record<EventKind, (event: SwarmEvent) => Wording>> = {
     event.action === "remove"
       ? describeObject(event)
       : [`Certificate %: ${event.message || "added"}`],
-  backup: ({ message }) => [
-    `Backups of %: ${message.replace(/\b([\da-f]{8})[\da-f]{56}\b/, "$1")}`,
-  ],
+  backup: describeBackup,
   autoscale: ({ message }) => [`Autoscaling of %: ${message}`],
   warning: ({ message }) => ["The swarm warned about %", message],
 };
@@ -113,7 +112,7 @@ function describeTask({ action, message, nodeName }: SwarmEvent): Wording {
   const detail = message
     .replace(on, "")
     .replace(wireTexts.desiredState.format(desired), "")
-    .replace(/^[A-Z]+:? ?/, "");
+    .replace(/^[A-Z]+:? ?(?:task: )?/, "");
   const isStopping = desired !== "" && desired !== "RUNNING" && state === "RUNNING";
   const isExpected = state === "" || state === "PENDING" || state === "SHUTDOWN" || isStopping;
   return [
@@ -121,6 +120,15 @@ function describeTask({ action, message, nodeName }: SwarmEvent): Wording {
     capitalize(detail),
     isExpected && !detail,
   ];
+}
+
+function describeBackup({ message }: SwarmEvent): Wording {
+  const text = message.replace(/\b([\da-f]{8})[\da-f]{56}\b/, "$1");
+  const [, bytes, warning = ""] = wireTexts.backupSaved.parse(text) ?? [];
+  if (bytes) return ["A backup of % was saved", formatBytes(Number(bytes)) + warning];
+  const [id, change] = wireTexts.restoreChanged.parse(text) ?? [];
+  if (change === undefined) return [`Backups of %: ${text}`];
+  return [`The restore of % ${change === "done" ? "finished" : change}`, `Backup ${id}`];
 }
 
 function describeNode(event: SwarmEvent): Wording {

@@ -1,12 +1,12 @@
 import { findRecord, listRecords } from "@swarmkit/proto/records";
 import type { BackupEntry, RestoreBackupRequest, Service } from "@swarmkit/proto/types";
-import { adviseAcceptance } from "@swarmkit/spec/admission";
 import {
   currentKey,
   isRestoreActive,
   type RestoreRecord,
   repositoryRecords,
   restoreRecords,
+  statusRecords,
 } from "@swarmkit/spec/backups";
 import { listWrittenPaths } from "@swarmkit/spec/directories";
 import { localVolumesOf, slotOfService } from "@swarmkit/spec/local-data";
@@ -20,7 +20,12 @@ import { textFlag, value } from "../../cli/flags/flag-records.ts";
 import { hasStatus, isUnknownCall } from "../../client/rpc-error.ts";
 import { serviceName } from "../../format/names.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
-import { awaitRestore, awaitRestored } from "../../operations/backups/await-restores.ts";
+import { awaitRepository } from "../../operations/backups/await-repository.ts";
+import {
+  awaitRestore,
+  awaitRestored,
+  describeOpenRisks,
+} from "../../operations/backups/await-restores.ts";
 import { checkPredecessor, checkPredecessors } from "../../operations/backups/check-predecessor.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
@@ -221,11 +226,10 @@ async function repeatWithConsent(
   request: RestoreBackupRequest,
 ): Promise<string> {
   if (context.confirm === undefined) return id;
-  const { error, openRisks } = await awaitRestore(context, name, id);
-  if (openRisks.length === 0) return id;
-  // The stored error ends with this advice for clients of earlier releases, which only print it.
-  const reason = error.replace(`; ${adviseAcceptance(openRisks)}`, "");
-  const risks = openRisks.map((risk) => ({ reason, remedy: "", risk }));
+  const restore = await awaitRestore(context, name, id);
+  if (restore.openRisks.length === 0) return id;
+  const reason = describeOpenRisks(restore);
+  const risks = restore.openRisks.map((risk) => ({ reason, remedy: "", risk }));
   const acceptedRisks = await confirmRisks(context, risks);
   return (await context.client.call("RestoreBackup", { ...request, acceptedRisks })).restoreId;
 }
@@ -323,13 +327,16 @@ export async function reviewRestore(
   const backup = await chooseBackup(context, name, wantedId === undefined ? {} : { id: wantedId });
   const { services } = await client.call("ListServices", { filters: { names: [name] } });
   // The leader may refuse to recreate a removed service.
-  if (services.length === 0) await client.call("PlanRecreation", { name, backupId: backup.id });
+  if (services.length === 0)
+    await awaitRepository(context, () =>
+      client.call("PlanRecreation", { name, backupId: backup.id }),
+    );
   await warnOfMismatch(context, backup);
-  const newest = (await client.call("ListBackups", { service: name })).backups.at(-1);
-  if (newest && newest.timeMs > backup.timeMs)
+  const { backupId, savedAt = 0 } = (await findRecord(client, statusRecords, name))?.record ?? {};
+  if (backupId !== backup.id && savedAt > backup.timeMs)
     report({
       kind: "note",
-      text: `${name} has a newer backup, from ${formatRelative(Math.min(newest.timeMs, nowMs), nowMs)}`,
+      text: `${name} has a newer backup, from ${formatRelative(Math.min(savedAt, nowMs), nowMs)}`,
     });
   return backup;
 }
@@ -340,7 +347,9 @@ async function warnOfMismatch(
   { id: backupId, service: name }: BackupEntry,
 ): Promise<void> {
   try {
-    const plan = await context.client.call("PlanRecreation", { name, backupId, force: true });
+    const plan = await awaitRepository(context, () =>
+      context.client.call("PlanRecreation", { name, backupId, force: true }),
+    );
     reportAll(context, "warning", plan.warnings);
   } catch (error) {
     if (
@@ -394,7 +403,9 @@ async function chooseBackup(
 ): Promise<BackupEntry> {
   const { client, nowMs } = context;
   const what = `cannot restore a backup${service && ` of ${service}`}`;
-  const { backups: all } = await client.call("ListBackups", { service, all: true });
+  const { backups: all } = await awaitRepository(context, () =>
+    client.call("ListBackups", { service, all: true }),
+  );
   if (id === undefined) await checkPredecessor(context, service, all);
   const backups = all.filter(({ isForeign }) => id !== undefined || !isForeign);
   const untilMs = at === undefined ? Infinity : toMs(toTimestamp(at, nowMs));

@@ -11,7 +11,7 @@ import {
   defineCommand,
   type FlagValues,
 } from "../../operations/command/define-command.ts";
-import { printSteps } from "../../operations/command/print-steps.ts";
+import { redirectOutput } from "../../operations/command/print-steps.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { loadServiceHistory } from "../../operations/history/service-history.ts";
 import { printFindings } from "../../operations/print-findings.ts";
@@ -87,9 +87,7 @@ async function rollBackService(
     );
   }
   // Scripts read the service's ID from `service rollback`, which prints nothing else unless it is a dry run.
-  const write = (): void => undefined;
-  const report = printSteps({ tell: context.tell, write });
-  const own = flags.dryRun === true ? context : { ...context, report, write };
+  const own = flags.dryRun === true ? context : redirectOutput(context, "nowhere");
   const stack = stackOf(service);
   // A revision that a rollback or a restart has made is later than the values in it.
   const origin = history.find((it) => it.spec && isSameService(it.spec, target?.spec)) ?? target;

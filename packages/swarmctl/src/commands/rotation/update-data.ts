@@ -148,12 +148,11 @@ async function update(
     context.report(lines.map(toStep), { write: formatLines(lines) });
   }
   const stack = stackOf(newest);
-  if (stack !== undefined)
-    context.report({
-      kind: "note",
-      text: `${kind} ${name} belongs to stack ${stack}, so its next deployment brings back the data from its files or variables${series.isManual ? ", unless they declare it external" : ""}`,
-      remedy: "update those too",
-    });
+  if (stack !== undefined) {
+    const text = `${kind} ${name} belongs to stack ${stack}, so its next deployment brings back the data from its files or variables${series.isManual ? ", unless they declare it external" : ""}`;
+    const remedy = "update those too";
+    context.report({ kind: "warning", text, remedy }, { tell: `Note: ${text}; ${remedy}\n` });
+  }
   if (flags.dryRun === true) return;
   const { target, switched } = await switchAll(asReviewed(context), series, planned, updated);
   const written = switched.flatMap(({ exemption, service }) =>

@@ -4,22 +4,27 @@ import type { Revert } from "@swarmkit/proto/types";
 import { type DisplacedCopy, listDisplaced, listMountings } from "@swarmkit/spec/data-model";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import type { CommandContext } from "../../operations/command/context.ts";
-import { isSetAside, withLabels } from "../../operations/local-data/old-copies.ts";
+import {
+  isSetAside,
+  type LabeledCopy,
+  withLabels,
+} from "../../operations/local-data/old-copies.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 
+/** `labeled` has all old copies, as they were known for this choice. */
 export async function findCompanions(
   context: CommandContext,
   reverts: readonly Revert[],
-): Promise<readonly DisplacedCopy[]> {
+): Promise<Record<"companions" | "labeled", readonly LabeledCopy[]>> {
   const all = await readLocalData(context.client, listDisplaced);
   const isChosen = ({ name, nodeId }: DisplacedCopy): boolean =>
     reverts.some((it) => it.name === name && it.nodeId === nodeId);
   const chosen = all.filter(isChosen);
-  const labeled = chosen.some(isSetAside) ? await withLabels(context, all) : [];
+  const labeled = chosen.some(isSetAside) ? await withLabels(context, all) : all;
   const operations = new Map(labeled.map((it) => [`${it.nodeId} ${it.name}`, it.operationId]));
   const operationOf = (it: DisplacedCopy): string | undefined =>
     operations.get(`${it.nodeId} ${it.name}`);
-  return await readLocalData(context.client, (state) =>
+  const companions = await readLocalData(context.client, (state) =>
     all.filter(
       (it) =>
         !isChosen(it) &&
@@ -28,6 +33,7 @@ export async function findCompanions(
         ),
     ),
   );
+  return { companions, labeled };
 }
 
 /** A replica that continues on another node leaves all of its data in place, without a label. */

@@ -22,6 +22,7 @@ import { awaitRestored } from "../../operations/backups/await-restores.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { redirectOutput } from "../../operations/command/print-steps.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { isSetAside } from "../../operations/local-data/old-copies.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
@@ -91,7 +92,7 @@ export async function putBack(context: CommandContext, reverts: readonly Revert[
       kind: "progress",
       text: `${service}: replacing ${target} with the old copy ${name}`,
     });
-  await awaitRestored(context, new Map([[service, restoreId]]), [], "tell");
+  await awaitRestored(redirectOutput(context, "stderr"), new Map([[service, restoreId]]), []);
   for (const { target } of reverts) context.report([], { write: `${target}\n` });
 }
 
@@ -99,7 +100,7 @@ async function warnOfCompanions(
   context: CommandContext,
   reverts: readonly Revert[],
 ): Promise<void> {
-  const companions = await findCompanions(context, reverts);
+  const { companions } = await findCompanions(context, reverts);
   const [first] = companions;
   if (first === undefined) return;
   const names = [...reverts, ...companions].map(({ name }) => name);

@@ -5,6 +5,7 @@ import { gatewayName } from "@swarmkit/spec/gateway";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../../base/errors.ts";
 import { throwFault } from "../../cli/flags/grant-flags.ts";
+import { toCliError } from "../../client/report-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Change } from "../../ui/session/changes.ts";
 import { checkHttps } from "../../ui/session/setup-query.ts";
@@ -53,10 +54,16 @@ export async function prepareAdminAction(
       return addReceiver(context, action);
     case "test-receiver": {
       const call = { command: notifyTest, name: "notify test", subject: action.name };
+      const steps = toSteps(context, call, "The leader sends a sample message");
       return {
+        ...steps,
         title: `Test receiver ${action.name}`,
         message: `${action.name} accepted the sample`,
-        ...toSteps(context, call, "The leader sends a sample message"),
+        apply: () =>
+          steps.apply().catch((error: unknown) => {
+            const { kind, parts } = toCliError(error, call.name);
+            throw new CliError(kind, { ...parts, what: "the sample was not delivered" });
+          }),
       };
     }
     case "remove-receiver":

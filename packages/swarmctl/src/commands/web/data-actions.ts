@@ -13,7 +13,8 @@ import type { ChangeStep } from "../../view-model/steps.ts";
 import { backupRun } from "../backup/run.ts";
 import { backupVerify } from "../backup/verify.ts";
 import { findUpdates, toUpdates, updateImages } from "../image/update.ts";
-import { prepareRestore, prepareRevert } from "./restore-actions.ts";
+import { prepareRestore } from "./restore-actions.ts";
+import { prepareRevert } from "./revert-actions.ts";
 import { runConfined, toSteps } from "./run-command.ts";
 
 export async function prepareDataAction(

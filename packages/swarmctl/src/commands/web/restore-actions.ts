@@ -1,25 +1,24 @@
-// The page's restore and its undo. Each plan names the data that is replaced, and the data that is not.
+// The page's restore. Its plan names the data that is replaced, and the data that is not.
 import { findRecord } from "@swarmkit/proto/records";
-import type { BackupFile, Mount, Revert, Service } from "@swarmkit/proto/types";
-import { restoreRecords, toContainerPath } from "@swarmkit/spec/backups";
-import { listDisplaced, listMountings } from "@swarmkit/spec/data-model";
+import type { BackupFile, Mount, Service } from "@swarmkit/proto/types";
+import { type RestoreRecord, restoreRecords, toContainerPath } from "@swarmkit/spec/backups";
+import { bindingsOf, listMountings } from "@swarmkit/spec/data-model";
+import { isNodeLost } from "@swarmkit/spec/fitness";
+import { replacedName } from "@swarmkit/spec/local-data-operations";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
+import { CliError } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
-import { nameSome, serviceName } from "../../format/names.ts";
+import { nameSome, nodeName, serviceName } from "../../format/names.ts";
 import { formatRelative } from "../../format/time.ts";
+import { describeOpenRisks, listUndoCopies } from "../../operations/backups/await-restores.ts";
 import { listDataMounts } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
-import { withLabels } from "../../operations/local-data/old-copies.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 import type { Change } from "../../ui/session/changes.ts";
-import type { ChangeStep, Step } from "../../view-model/steps.ts";
+import type { ChangeStep, RiskStep, Step } from "../../view-model/steps.ts";
 import { backupRestore, reviewRestore } from "../backup/restore.ts";
-import { findCompanions } from "../volume/companions.ts";
-import { findReverts, putBack, toRevert } from "../volume/revert.ts";
-import { runConfined, toSteps } from "./run-command.ts";
-
-const noun = "service or its data";
+import { toSteps } from "./run-command.ts";
 
 export async function prepareRestore(
   context: CommandContext,
@@ -31,10 +30,16 @@ export async function prepareRestore(
   const source = `the backup from ${describeTime(timeMs, nowMs)}`;
   const { service, steps } = await readLocalData(client, (state) => {
     const [service] = state.find("service", { by: "name", name });
-    return { service, steps: service ? describeRestore(state, service, files) : [] };
+    return {
+      service,
+      steps: service
+        ? [...describeRestore(state, service, files), ...warnOfNodes(state, service)]
+        : [],
+    };
   });
   report(service ? steps : { kind: "change", effect: "create", type: "service", name });
-  const before = await findRestoreId(context, name);
+  const last = await findRestore(context, name);
+  if (last?.backupId === id && last.serviceId === service?.id) report(listRisks(last));
   const { apply, ...rest } = toSteps(
     context,
     { command: backupRestore, name: "backup restore", subject: name, flags: { id } },
@@ -47,16 +52,16 @@ export async function prepareRestore(
     title: `Restore ${name}`,
     message: `Restored ${name}`,
     isDestructive: true,
-    noun,
-    resolved: JSON.stringify([id, service?.id, service?.specVersion?.index, before]),
+    noun: "service or its data",
+    resolved: JSON.stringify([id, service?.id, service?.specVersion?.index, last?.id]),
     async apply() {
       let isDone = false;
       try {
-        await apply();
+        await apply().catch(explainRisks(context, name, last));
         isDone = true;
       } finally {
         // A service that does not stay up on the restored data needs the undo most.
-        await offerUndo(context, name, before, isDone).catch(skipFailure);
+        await offerUndo(context, name, last, isDone).catch(skipFailure);
       }
     },
   };
@@ -84,7 +89,21 @@ function describeRestore(
   );
 }
 
-function describeEffect(
+function warnOfNodes(state: SwarmState, service: Service): readonly Step[] {
+  const users = new Set(listMountings(state, service).map(({ user }) => user));
+  const lost = [...users]
+    .flatMap((user) => bindingsOf(state, user))
+    .flatMap(({ node }) => (node && isNodeLost(node) ? nodeName(node) : []));
+  const notes: readonly Step[] =
+    users.size > 1 ? [{ kind: "info", text: `This applies to all ${users.size} replicas` }] : [];
+  if (lost.length === 0) return notes;
+  const hosts = nameSome([...new Set(lost)]);
+  const text = `${hosts} is down, so its data may be restored on another node, and an undo must wait until it returns`;
+  const remedy = "if it is only cut off, shut it down first, because its task keeps running";
+  return [...notes, { kind: "warning", text, remedy }];
+}
+
+export function describeEffect(
   state: SwarmState,
   service: Service,
   remarkOf: (mount: Mount) => string | undefined,
@@ -119,30 +138,56 @@ function describeEffect(
 }
 
 /** The server does not know the browser's time zone. */
-function describeTime(timeMs: number, nowMs: number): string {
+export function describeTime(timeMs: number, nowMs: number): string {
   const utc = new Date(timeMs).toISOString().slice(0, 16).replace("T", " ");
   return `${formatRelative(Math.min(timeMs, nowMs), nowMs)} (${utc} UTC)`;
 }
 
-async function findRestoreId(
+export async function findRestore(
   { client }: CommandContext,
   name: string,
-): Promise<string | undefined> {
-  return (await findRecord(client, restoreRecords, name))?.record.id;
+): Promise<RestoreRecord | undefined> {
+  return (await findRecord(client, restoreRecords, name))?.record;
+}
+
+/** The leader finds a risk only once it has chosen the nodes, so a plan asks about those that have stopped the last attempt. */
+export function listRisks(last: RestoreRecord): readonly RiskStep[] {
+  if (last.phase !== "failed" || last.openRisks.length === 0) return [];
+  const earlier = last.acceptedRisks.map(
+    (name): RiskStep => ({ kind: "risk", name, text: `the last attempt has accepted ${name}` }),
+  );
+  const text = describeOpenRisks(last);
+  return [...earlier, ...last.openRisks.map((name): RiskStep => ({ kind: "risk", name, text }))];
+}
+
+/** Replaces the advice to add a flag. `last` is the record from before the attempt. */
+export function explainRisks(
+  context: CommandContext,
+  name: string,
+  last: RestoreRecord | undefined,
+): (error: unknown) => Promise<never> {
+  return async (error) => {
+    const record = await findRestore(context, name).catch(skipFailure);
+    if (!(error instanceof CliError) || !record?.openRisks.length || record.id === last?.id)
+      throw error;
+    const state = record.isIncomplete ? "the service stays stopped" : "its data is unchanged";
+    const remedy = `${state}; to review and accept the risk, select Plan again`;
+    throw new CliError(error.kind, { ...error.parts, why: describeOpenRisks(record), remedy });
+  };
 }
 
 /** One old copy stands for all that the restore has left. There is none if it has replaced no files. */
 async function offerUndo(
   context: CommandContext,
   name: string,
-  before: string | undefined,
+  last: RestoreRecord | undefined,
   isDone: boolean,
 ): Promise<void> {
-  const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
+  const record = await findRestore(context, name);
   // An incomplete restore must be repeated or canceled first.
-  if (record === undefined || record.id === before || record.isIncomplete) return;
-  const copies = await withLabels(context, await readLocalData(context.client, listDisplaced));
-  const copy = copies.find(({ operationId }) => operationId === record.id);
+  if (record === undefined || record.id === last?.id || record.isIncomplete) return;
+  const copies = listUndoCopies(record.notes);
+  const copy = copies.find((it) => replacedName.test(it.name)) ?? copies[0];
   if (copy === undefined) return;
   context.report({
     kind: "verdict",
@@ -152,83 +197,7 @@ async function offerUndo(
       : `The data of ${name} was replaced, and the previous data is kept`,
     next: {
       label: "Undo restore",
-      action: { kind: "revert-copy", name: copy.name, node: copy.nodeId },
+      action: { kind: "revert-copy", name: copy.name, node: copy.host },
     },
   });
-}
-
-/** Takes all copies that the same operation has left, so that the service never runs on data from different times. */
-export async function prepareRevert(
-  context: CommandContext,
-  name: string,
-  node: string,
-): Promise<Change> {
-  const { client, nowMs, report } = context;
-  const chosen = await findReverts(context, [name], node || undefined);
-  const companions = await findCompanions(context, chosen);
-  const reverts = [
-    ...chosen,
-    ...(await Promise.all(companions.map((it) => toRevert(context, it, undefined)))),
-  ]
-    // The leader recognizes a repeated request only in the same order.
-    .sort((left, right) => (left.target + left.nodeId < right.target + right.nodeId ? -1 : 1));
-  const copies = await withLabels(context, await readLocalData(client, listDisplaced));
-  const {
-    atMs = 0,
-    hostname = node,
-    reason = "",
-  } = copies.find((it) => it.name === name && it.nodeId === chosen[0]?.nodeId) ?? {};
-  const { service, steps } = await readLocalData(client, (state) => describeRevert(state, reverts));
-  const subject = service ? serviceName(service) : name;
-  const own = service && (await readLocalData(client, (state) => listMountings(state, service)));
-  const silent = copies.filter((it) => it.isSilent && own?.some((one) => one.name === it.copyOf));
-  report(steps);
-  if (silent.length > 0)
-    report({
-      kind: "warning",
-      text: `${nameSome([...new Set(silent.map((it) => it.hostname))])} did not answer, so old copies that belong together may be missing from this plan`,
-      remedy: "try again when the node is ready",
-    });
-  const age = atMs === 0 ? "" : ` from ${describeTime(atMs, nowMs)}`;
-  const isUndo = reason === "restore";
-  const isOneNode = reverts.every(({ nodeId }) => nodeId === reverts[0]?.nodeId);
-  return {
-    title: isUndo ? `Undo the restore of ${subject}` : `Put back the old data of ${subject}`,
-    message: isUndo ? `Undid the restore of ${subject}` : `Put back the old data of ${subject}`,
-    words: [
-      "volume",
-      "revert",
-      ...reverts.map((it) => it.name),
-      ...(isOneNode && hostname ? ["--node", hostname] : []),
-    ],
-    isDestructive: true,
-    noun,
-    resolved: JSON.stringify([
-      reverts,
-      service?.specVersion?.index,
-      await findRestoreId(context, subject),
-    ]),
-    plan: async () =>
-      `Stops ${subject} while its data is replaced with the old copy${age}. The present data is kept as another old copy`,
-    apply: () => runConfined(context, {}, (confined) => putBack(confined, reverts)),
-  };
-}
-
-function describeRevert(
-  state: SwarmState,
-  reverts: readonly Revert[],
-): { readonly service: Service | undefined; readonly steps: readonly Step[] } {
-  const listTargets = (service: Service) =>
-    listMountings(state, service).filter(
-      (it) => it.isWritable && reverts.some(({ target }) => target === it.name),
-    );
-  const [service] = state
-    .find("service", { by: "all" })
-    .filter((it) => listTargets(it).length > 0)
-    .sort((left, right) => listTargets(right).length - listTargets(left).length);
-  if (service === undefined) return { service, steps: [] };
-  const targets = listTargets(service).map(({ target }) => target);
-  const remarkOf = ({ target }: Mount) =>
-    targets.includes(target) ? "replaced by the old copy" : undefined;
-  return { service, steps: describeEffect(state, service, remarkOf) };
 }

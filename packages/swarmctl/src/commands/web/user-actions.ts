@@ -10,6 +10,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import type { Change } from "../../ui/session/changes.ts";
 import type { AdminAction } from "../../view-model/areas/admin.ts";
 import { describeRole } from "../../view-model/rights.ts";
+import type { Step } from "../../view-model/steps.ts";
 import { userAdd } from "../user/add.ts";
 import { findUsersPort } from "../user/new-key.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
@@ -41,7 +42,12 @@ export async function invite(context: CommandContext, action: ActionOf<"invite">
   const call = { command: userAdd, name: "user add", subject: name, flags };
   const summary = `You get a credential to send to ${name}, which is valid for ${credentialDays} days`;
   const head = { title: `Invite ${name}`, message: `Invited ${name}` };
-  if (link === undefined) return { ...head, ...toSteps(context, call, summary) };
+  if (link === undefined) {
+    const confirm = (step: Step): Step =>
+      step.kind === "verdict" ? { ...step, text: `Added ${name}. ${step.text}` } : step;
+    const report: CommandContext["report"] = (steps) => context.report([steps].flat().map(confirm));
+    return { ...head, ...toSteps({ ...context, report }, call, summary) };
+  }
   const report: CommandContext["report"] = (steps) =>
     context.report([steps].flat().filter(({ kind }) => kind !== "verdict" && kind !== "info"));
   const add = toSteps({ ...context, report }, call, "");

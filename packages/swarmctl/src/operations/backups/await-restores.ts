@@ -2,6 +2,7 @@
 
 import { findRecord } from "@swarmkit/proto/records";
 import { isTerminal } from "@swarmkit/spec";
+import { adviseAcceptance } from "@swarmkit/spec/admission";
 import {
   type BackupStatus,
   currentKey,
@@ -14,7 +15,7 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { describeCurrent } from "@swarmkit/spec/releases";
-import { adviseRetry, formatAction, formatRestoreCommand } from "@swarmkit/spec/text";
+import { adviseRetry, formatAction, formatRestoreCommand, wireTexts } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
@@ -33,12 +34,14 @@ import {
   readBackupStatus,
 } from "./await-jobs.ts";
 
+/** A name that needs quotes is not matched, so the undo reports that it leaves that data out. */
+const undoPattern = /^'swarmctl volume revert ([^']+?)(?: --node ([^' ]+))?'$/;
+
 /** `restores` has the IDs by service name. One failure does not hide the results of the others. */
 export async function awaitRestored(
   context: CommandContext,
   restores: ReadonlyMap<string, string>,
   otherIds: readonly string[],
-  stream: "tell" | "write" = "write",
 ): Promise<void> {
   const ids = new Set(otherIds);
   const errors: CliError[] = [];
@@ -62,14 +65,31 @@ export async function awaitRestored(
     ...restores.keys(),
     ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
   ]))
-    context.report([], stream === "write" ? { write: `${name}\n` } : { tell: `${name}\n` });
+    context.report([], { write: `${name}\n` });
+}
+
+export interface UndoCopy {
+  readonly name: string;
+  /** Empty if the name alone identifies the copy. */
+  readonly host: string;
+}
+
+/** Returns the old copies that have the data from before a restore. Once it has ended, only its notes name them. */
+export function listUndoCopies(notes: string): readonly UndoCopy[] {
+  return notes.split("\n").flatMap((line) => {
+    const [, command = ""] = wireTexts.undoCommand.parse(line) ?? [];
+    const [, names = "", host = ""] = undoPattern.exec(command) ?? [];
+    return names === "" ? [] : names.split(" ").map((name) => ({ name, host }));
+  });
 }
 
 /** The leader's notes include the command that undoes the restore, for which a user interface has a button. */
 function toNoteSteps(notes: string): readonly Step[] {
   return notes
     .split("\n")
-    .filter((line) => line !== "" && !/^to put [^;]*'swarmctl volume revert [^']+'$/.test(line))
+    .filter(
+      (line) => line !== "" && !(line.startsWith("to put") && listUndoCopies(line).length > 0),
+    )
     .map((text) => ({ kind: "info", text }));
 }
 
@@ -119,6 +139,11 @@ export function awaitRestore(
     const totalBytes = latest?.savedAt === record.savedAt ? latest.bytes : 0;
     return { lines: [describeRestore(name, record, totalBytes), ...wait] };
   });
+}
+
+/** The stored error ends with advice for clients of earlier releases, which only print it. */
+export function describeOpenRisks({ error, openRisks }: RestoreRecord): string {
+  return error.replace(`; ${adviseAcceptance(openRisks)}`, "");
 }
 
 function hasNotStayedUp({ phase, releasedAt }: RestoreRecord): boolean {

@@ -29,6 +29,15 @@ export function printSteps({
   };
 }
 
+/** For a command that another one runs, and whose standard output is not that of the outer command. */
+export function redirectOutput(context: CommandContext, to: "stderr" | "nowhere"): CommandContext {
+  const report: CommandContext["report"] = (steps, printed) => {
+    if (printed === undefined || !("write" in printed)) context.report(steps, printed);
+    else context.report(steps, { tell: to === "stderr" ? printed.write : "" });
+  };
+  return { ...context, report, write: (text) => report([], { write: text }) };
+}
+
 /** The layout of the other kinds depends on their neighbors or on the terminal, so their source supplies it. */
 function formatStep(step: Step): string {
   if (step.kind === "progress") return `${toPrintable(step.text)}\n`;

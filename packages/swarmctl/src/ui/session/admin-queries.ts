@@ -152,9 +152,10 @@ async function searchAudit(
 
 function summarize(entry: AuditEntry, index: number): AuditSummary {
   const { address, count, fields, keyId, result, stack, timeMs } = entry;
+  const sentence = toAuditSentence(entry);
   const details = [
     fields.length > 0 && `Changed: ${fields.join(", ")}`,
-    stack && `stack ${stack}`,
+    stack && !sentence.endsWith(`stack ${stack}`) && `stack ${stack}`,
     count > 1 && `${count} times`,
     address && `from ${address}`,
   ];
@@ -162,7 +163,7 @@ function summarize(entry: AuditEntry, index: number): AuditSummary {
     id: String(index),
     at: timeMs,
     keyId,
-    sentence: toAuditSentence(entry),
+    sentence,
     result,
     details: details.filter(Boolean).join(" · "),
   };

@@ -2,16 +2,18 @@ import { findRecord } from "@swarmkit/proto/records";
 import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toListedBackup } from "../../format/backup-tables.ts";
+import { awaitRepository } from "../../operations/backups/await-repository.ts";
 import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { QueryResult } from "../../view-model/queries.ts";
 
-export async function listBackups({ client }: CommandContext): Promise<QueryResult<"backups">> {
+export async function listBackups(context: CommandContext): Promise<QueryResult<"backups">> {
+  const { client } = context;
   const repository = await findRecord(client, repositoryRecords, currentKey).catch(
     ignoring("UNIMPLEMENTED"),
   );
   if (repository === undefined) return { rows: [], notes: [] };
-  const { backups } = await client.call("ListBackups", {});
+  const { backups } = await awaitRepository(context, () => client.call("ListBackups", {}));
   const rows = backups.map((backup) => ({
     id: backup.id,
     name: backup.service,

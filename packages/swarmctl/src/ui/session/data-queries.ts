@@ -9,7 +9,11 @@ import { serviceName } from "../../format/names.ts";
 import { listDataMounts } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
-import { isSetAside, withLabels } from "../../operations/local-data/old-copies.ts";
+import {
+  isSetAside,
+  type LabeledCopy,
+  withLabels,
+} from "../../operations/local-data/old-copies.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
 import type { DataSummary, OldCopiesSummary } from "../../view-model/areas/inventory.ts";
 import type { QueryResult } from "../../view-model/queries.ts";
@@ -38,7 +42,7 @@ export async function listData(
 function summarize(
   state: SwarmState,
   service: Service,
-  copies: readonly DisplacedCopy[],
+  copies: readonly LabeledCopy[],
 ): DataSummary {
   const name = serviceName(service);
   const written = listMountings(state, service).filter(({ isWritable }) => isWritable);
@@ -52,13 +56,13 @@ function summarize(
     copies.filter(isOwn).sort((left, right) => right.atMs - left.atMs),
     toOperation,
   );
-  const toSummary = (first: DisplacedCopy, all: readonly DisplacedCopy[]): OldCopiesSummary => ({
+  const toSummary = (first: DisplacedCopy, all: readonly LabeledCopy[]): OldCopiesSummary => ({
     name: first.name,
     nodeId: first.nodeId,
     reason: first.reason,
     createdAt: first.atMs,
     originals: [...new Set(all.map(({ copyOf }) => nameData(state, service, copyOf)))].sort(),
-    hosts: [...new Set(all.map(({ hostname }) => hostname))],
+    hosts: [...new Set(all.map((it) => it.hostname + (it.isSilent ? " (not responding)" : "")))],
   });
   return {
     name,

@@ -17,6 +17,7 @@ import type { AuditedObject, AuditedRequest } from "./audit-entry.ts";
 export interface NamingFields extends Message, Partial<Readonly<Record<`${TableName}Id`, string>>> {
   readonly backupId?: string;
   readonly backupIds?: readonly string[];
+  readonly several?: readonly { readonly name: string }[];
   readonly serviceIds?: readonly string[];
   readonly spec?: { readonly annotations: Annotations };
   readonly annotations?: Annotations;
@@ -140,6 +141,7 @@ export function describeRequest(
   }
   const annotations = request.spec?.annotations ?? request.annotations;
   const backups = request.backupId ?? request.backupIds?.join();
+  const copies = request.several?.map((it) => it.name).join();
   const image = digest ? findRecord(before, imageRecords, digest) : undefined;
   const owners = image ? listOwners(image) : [];
   const stack =
@@ -147,7 +149,7 @@ export function describeRequest(
     (request.stack || (owners.length === 1 ? owners[0] : undefined));
   return {
     kind: action.resource,
-    name: annotations?.name ?? (name || host || backups || digest),
+    name: annotations?.name ?? (name || host || backups || digest || copies),
     stack,
   };
 }

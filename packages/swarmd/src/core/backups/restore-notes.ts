@@ -8,7 +8,7 @@ import type { HostName } from "@swarmkit/spec/directories";
 import { isOnNode, slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { findRecord } from "@swarmkit/spec/swarm-state";
-import { formatRevertCommand } from "@swarmkit/spec/text";
+import { formatRevertCommand, wireTexts } from "@swarmkit/spec/text";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { listStranded } from "./restore-nodes.ts";
@@ -63,7 +63,9 @@ export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): rea
     "revert",
     ...previous.map((it) => it.keptAs),
   ]);
-  return isJoint ? [...lines, `to put all of that data back, run '${revert}'`] : lines;
+  return isJoint
+    ? [...lines, wireTexts.undoCommand.format("all of that data", `'${revert}'`)]
+    : lines;
 }
 
 /** Returns who else is affected by the steps, and the nodes on which replaced data stays. */
@@ -139,5 +141,5 @@ function describeEmptied(name: string, host: string): string {
 }
 
 function offerRevert(name: string, host: string): string {
-  return `to put that data back, run '${formatRevertCommand(name, host)}'`;
+  return wireTexts.undoCommand.format("that data", `'${formatRevertCommand(name, host)}'`);
 }

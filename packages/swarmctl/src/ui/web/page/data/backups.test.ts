@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { choosePoints, formatMoment, judgeBackup } from "./backups.ts";
+import { choosePoints, describeOrigin, formatMoment, judgeBackup } from "./backups.ts";
 
 const noon = new Date(2027, 0, 9, 12).getTime();
 
@@ -17,4 +17,11 @@ test.each([
   ["overdue", noon, false, "overdue"],
 ])("data that is not safe is a warning: %s", (state, savedAt, isPartial, label) => {
   expect(judgeBackup({ state, savedAt, isPartial })).toEqual({ tone: "warning", label });
+});
+
+test("only the first backup after a restore is marked", () => {
+  const points = [90_000, 60_000, 10_000].map((createdAt) => ({ createdAt }));
+  const oldCopies = [{ reason: "restore", createdAt: 60_500 }];
+  const marks = points.map(({ createdAt }) => describeOrigin(createdAt, points, oldCopies));
+  expect(marks).toEqual(["", "first after a restore", ""]);
 });

@@ -1,5 +1,8 @@
 // Words for the states of backups, and the choice of the restore points that are shown first.
-import type { BackupStatusSummary } from "../../../../view-model/areas/inventory.ts";
+import type {
+  BackupStatusSummary,
+  OldCopiesSummary,
+} from "../../../../view-model/areas/inventory.ts";
 
 const latestMax = 2;
 const pointsMax = 5;
@@ -37,6 +40,25 @@ export function choosePoints<Point extends { readonly createdAt: number }>(
   return newestFirst
     .filter((_, index) => index < latestMax || dayOf(index) !== dayOf(index - 1))
     .slice(0, pointsMax);
+}
+
+/** The backup that follows a restore has a recent time, but older data. Returns an empty string for any other. */
+export function describeOrigin(
+  at: number,
+  points: readonly { readonly createdAt: number }[],
+  oldCopies: readonly Pick<OldCopiesSummary, "createdAt" | "reason">[],
+): string {
+  // A backup's time is rounded down to whole seconds.
+  const follows = (time: number, since: number): boolean => time + 1000 > since;
+  const { reason } =
+    oldCopies.find(
+      ({ createdAt: since, reason }) =>
+        ["restore", "revert"].includes(reason) &&
+        follows(at, since) &&
+        !points.some(({ createdAt }) => createdAt < at && follows(createdAt, since)),
+    ) ?? {};
+  if (reason === undefined) return "";
+  return reason === "restore" ? "first after a restore" : "first after data was put back";
 }
 
 /** Such as "Yesterday, 03:00", in the browser's time zone. */

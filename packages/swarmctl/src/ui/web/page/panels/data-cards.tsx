@@ -15,7 +15,7 @@ import { Card } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { capitalize } from "../components/status.tsx";
 import { formatDate, plural } from "../components/text.tsx";
-import { choosePoints, formatMoment } from "../data/backups.ts";
+import { choosePoints, describeOrigin, formatMoment } from "../data/backups.ts";
 import { useLive } from "../data/live.ts";
 import { compareText } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
@@ -129,7 +129,7 @@ function DataCard({ data: { mounts, name, oldCopies }, status, backups }: CardPr
       </div>
       {(hasBackups || oldCopies.length > 0) && (
         <div className="data-lists">
-          {backups && <RestorePoints name={name} backups={backups} />}
+          {backups && <RestorePoints name={name} backups={backups} oldCopies={oldCopies} />}
           <OldCopies name={name} all={oldCopies} />
         </div>
       )}
@@ -143,8 +143,10 @@ function DataCard({ data: { mounts, name, oldCopies }, status, backups }: CardPr
 function RestorePoints({
   name,
   backups,
+  oldCopies,
 }: {
   name: string;
+  oldCopies: readonly OldCopiesSummary[];
   backups: Answer<Listing<BackupSummary>>;
 }) {
   const [showsAll, setShowsAll] = useState(false);
@@ -160,7 +162,8 @@ function RestorePoints({
             {(showsAll ? all : first).map(({ bytes, createdAt, id: backupId, marks }) => {
               const moment = formatMoment(createdAt, Date.now());
               const facts = [
-                bytes > 0 && formatBytes(bytes),
+                bytes > 0 ? formatBytes(bytes) : "empty, or not measured yet",
+                describeOrigin(createdAt, all, oldCopies),
                 ...marks.filter((it) => it !== "unscheduled"),
               ];
               return (
