@@ -21,7 +21,10 @@ import {
 } from "../../../packages/spec/src/local-data/directories.ts";
 import { claimKey, claimRecords, newClaim } from "../../../packages/spec/src/records/index.ts";
 import { escapeKey } from "../../../packages/spec/src/records/record-kind.ts";
-import { observeSession } from "../../../packages/swarmctl/src/testing/observed-session.ts";
+import {
+  listWarnings,
+  observeSession,
+} from "../../../packages/swarmctl/src/testing/observed-session.ts";
 import { listAccepted } from "../../../packages/swarmd/src/core/audit/describe-request.ts";
 import { admitted } from "../../../packages/swarmd/src/core/control/admission.ts";
 import { deriveEvents } from "../../../packages/swarmd/src/core/events/derive-events.ts";
@@ -392,8 +395,8 @@ async function sendToUi(world, action) {
   if (!plan.ok) return plan.failure.why;
   // A promotion has no dry run.
   return action.kind === "promote"
-    ? (await observed.apply(action, plan.value.basis)).value
-    : plan.value.warnings.join();
+    ? (await observed.apply(action, plan.value.basis)).value.text
+    : listWarnings(plan.value.steps).join();
 }
 
 test.each(Object.keys(admissionRules))("%s is reported to every client", async (code) => {
