@@ -265,3 +265,8 @@ test("the removal of the last receiver of problems warns first", async () => {
     "not found",
   );
 });
+
+test("the plan of a secret refuses an invalid name", async () => {
+  const action = { kind: "create-secret", name: "<b>", stack: "", data: "x" } as const;
+  await expect(open(new Swarm()).plan(action)).rejects.toThrow("invalid name");
+});

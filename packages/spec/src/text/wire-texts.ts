@@ -123,6 +123,12 @@ export const wireTexts = {
     return / due to failure or early termination of task (\w+)(?:: (.*))?/s.exec(message)?.slice(1);
   },
 
+  /** Returns the type, name and revision of each rollback that a remedy without an action quotes. */
+  parseRollbacks(remedy: string): readonly (readonly (string | undefined)[])[] {
+    const quoted = / (service|stack) rollback ([\w.-]+)(?: --to (\d{1,9}))?[ ']/g;
+    return [...remedy.matchAll(quoted)].map((it) => it.slice(1));
+  },
+
   /** Returns the sidecar or step that a pod's error blames. */
   parseFailedMember(err: string): string | undefined {
     return /\b(?:sidecar|step) ([\w.-]+): /.exec(err)?.[1];

@@ -1,5 +1,7 @@
 // The page's actions on users, secrets, receivers and the gateway.
 
+import { getCodec } from "@swarmkit/proto";
+import { checkSecretSpec } from "@swarmkit/spec";
 import { findNameFault } from "@swarmkit/spec/access";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -79,6 +81,9 @@ async function createSecret(
 ): Promise<Change> {
   // The objects of a stack have its prefix and its label.
   const name = stack === "" || given.startsWith(`${stack}_`) ? given : `${stack}_${given}`;
+  const spec = getCodec("SecretSpec").create({ annotations: { name }, data: Buffer.from(data) });
+  const refusal = checkSecretSpec(spec);
+  if (refusal) throw usageError("cannot create the secret", refusal.message, "correct the field");
   const { secrets } = await context.client.call("ListSecrets", { filters: { names: [name] } });
   if (secrets.length > 0)
     throw new CliError("conflict", {

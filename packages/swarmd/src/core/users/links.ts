@@ -123,7 +123,7 @@ export function useLink(
   if (link === undefined || !isValid(tx, linkId, wallNow))
     return refuse(
       "permission-denied",
-      "the link has been used, has expired or has been revoked; create another with 'swarmctl web link'",
+      "the link has been used, has expired or has been revoked; ask for a new one, or create one with 'swarmctl web link'",
     );
   removeRecord(tx, keyRecords, linkId);
   const expiresAt = limitExpiry(tx, link.parentKeyId ?? "", wallNow + keyLifetimeMs);
