@@ -277,7 +277,7 @@ describe.runIf(isPossible)("an admin", () => {
     expect(await inTask("cat /data/value")).toBe("kept\n");
     const undo = await user.countClicks(async () => {
       await user.begin("Undo restore", "replaced by the old copy");
-      await user.finish("Put back", "Undid the restore of shop_api");
+      await user.finish("Undo restore", "Undid the restore of shop_api");
     });
     expect(await inTask("cat /data/value")).toBe("later\n");
     expect({ restore, undo }).toEqual({ restore: 4, undo: 2 });

@@ -27,7 +27,8 @@ export function openPage(world: DeployWorld) {
     );
     return {
       lines,
-      apply: async () => (await applyAction(context, action, basis, undefined)).verdict,
+      apply: async (onStep?: () => void) =>
+        (await applyAction(context, action, basis, onStep)).verdict,
     };
   };
   const card = async () => (await queries.stacks(context, { names: ["shop"] }, undefined)).rows[0];

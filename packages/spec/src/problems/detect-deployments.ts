@@ -10,6 +10,7 @@ import {
 import { stackOf } from "../stack/labels.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
 import { advise } from "../text/action.ts";
+import { wireTexts } from "../text/wire-texts.ts";
 import type { Verdicts } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
@@ -91,6 +92,6 @@ function explain(
     chooseWayBack(state, { stack, isInterrupted: true }),
     (run) => `run ${run} to go back`,
   );
-  const remedy = `repeat 'swarmctl stack deploy ${stack}' with the same files and flags to finish it, or ${back?.remedy ?? otherWay}`;
+  const remedy = wireTexts.repeatDeployment.format(stack, back?.remedy ?? otherWay);
   return { noun: "deployment", why, remedy };
 }

@@ -17,6 +17,9 @@ export const wireTexts = {
     "^restarted without a manager after exit code {}, attempt {}",
   ) as WireText,
   startFailed: define("^starting container failed") as WireText,
+  repeatDeployment: define(
+    "^repeat 'swarmctl stack deploy {}' with the same files and flags to finish it, or {}",
+  ) as WireText,
   awaitsDependency: define("^update waits for the update of {}") as WireText,
   awaitsReplica: define(
     "^{}, waiting for replica {}, which {} (--max-unavailable {} on {} would not wait)",

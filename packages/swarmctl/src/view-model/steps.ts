@@ -92,6 +92,8 @@ export interface Verdict {
   readonly links?: readonly string[];
   /** What the user may want to do next, such as undoing the operation. */
   readonly next?: { readonly label: string; readonly action: Action };
+  /** The rollback of an update that is held. */
+  readonly back?: Action | undefined;
   /** A value that is shown only this once, such as a login link. */
   readonly copy?: { readonly label: string; readonly value: string };
 }

@@ -2,10 +2,25 @@
 // Times are Unix milliseconds, or 0 if there is none. Strings may hold users' text, which a renderer must escape.
 
 import type { TaskState } from "@swarmkit/proto/types";
-import type { Health, Problem, Reason, ServiceCounts, TaskPhase } from "@swarmkit/spec/problems";
+import type {
+  Reason as Found,
+  Health,
+  Problem as Listed,
+  ServiceCounts,
+  TaskPhase,
+} from "@swarmkit/spec/problems";
 
 export { healthOrder } from "@swarmkit/spec/problems";
-export type { Health, Problem, Reason, ServiceCounts, TaskPhase };
+export type { Health, ServiceCounts, TaskPhase };
+
+export interface Reason extends Found {
+  /** The rollback that the remedy offers besides its action. */
+  readonly wayBack?: Found["action"];
+}
+
+export interface Problem extends Omit<Listed, "reasons"> {
+  readonly reasons: readonly Reason[];
+}
 
 /** 0 means that the amount is not set. */
 export interface Resources {

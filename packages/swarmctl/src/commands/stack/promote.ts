@@ -54,7 +54,8 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
       // An older manager promotes one service for each request.
       if (hasCanaries(service))
         await client.call("PromoteUpdate", { serviceId: service.id, force });
-      if (flags.quiet !== true) context.write(`Promoting service ${nameOf(service)}\n`);
+      if (flags.quiet !== true)
+        context.report([], { write: `Promoting service ${nameOf(service)}\n` });
       wait.addWritten(service);
     }
     if (flags.detach === true) return;

@@ -9,6 +9,8 @@ import { backupRepair } from "../backup/repair.ts";
 import { nodePrune } from "../node/prune.ts";
 import { serviceResume } from "../service/resume.ts";
 import { serviceUpdate } from "../service/update.ts";
+import { findStackServices } from "../stack/find-stack.ts";
+import { stackPromote } from "../stack/promote.ts";
 import { stackRemove } from "../stack/remove.ts";
 import { dryRun, toSteps } from "./run-command.ts";
 
@@ -35,6 +37,12 @@ const rows: Readonly<Record<RemedyCommand["kind"], (name: string) => Row>> = {
     message: `The tasks of ${name} now stay with their data`,
     call: { command: serviceUpdate, name: "service update", flags: { stickyVolumes: true } },
     summary: "If the node that has a task's data is unavailable, the task waits for it",
+  }),
+  "promote-stack": (name) => ({
+    title: `Promote the canaries of stack ${name}`,
+    message: `Promoted the canaries of stack ${name}`,
+    call: { command: stackPromote, name: "stack promote" },
+    summary: "The remaining tasks of its held services are replaced with the new version",
   }),
   "protect-data": (name) => ({
     title: `Protect the data of ${name}`,
@@ -74,7 +82,11 @@ export async function prepareRemedy(
   const call = { ...partial, subject };
   const planned = "dryRun" in call.command.flags && (await dryRun(context, call));
   // A later update that has paused too is not the one that the user has confirmed.
-  const paused = action.kind === "resume" && (await findService(context, given));
-  const version = paused && { resolved: String(paused.specVersion?.index) };
+  const paused =
+    (action.kind === "resume" && [await findService(context, given)]) ||
+    (action.kind === "promote-stack" && (await findStackServices(context, given)));
+  const version = paused && {
+    resolved: String(paused.map(({ id, specVersion }) => `${id} ${specVersion?.index}`).sort()),
+  };
   return { ...texts, ...planned, ...version, ...toSteps(context, call, summary) };
 }

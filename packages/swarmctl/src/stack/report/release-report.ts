@@ -7,6 +7,9 @@ import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
 import type { CommandContext, Judge } from "../../operations/command/context.ts";
+import { loadWayBack } from "../../operations/service/load-way-back.ts";
+import type { Action } from "../../view-model/actions.ts";
+import { toStackRollback } from "../../view-model/advice/offers.ts";
 import type { Verdict } from "../../view-model/steps.ts";
 import { hasHeldService, isSameRelease, specsOf } from "../history/judge-revisions.ts";
 import { loadStackHistory } from "../history/stack-history.ts";
@@ -31,7 +34,7 @@ interface Release {
 interface Result {
   readonly revision?: number | undefined;
   /** The services whose canaries wait to be promoted. */
-  readonly awaitingIds?: readonly string[];
+  readonly awaiting?: readonly Service[];
   readonly isHeld?: boolean;
   readonly urls?: readonly string[];
 }
@@ -65,7 +68,7 @@ export function reportRelease(
     const loading =
       !failure || knownEnds.includes(failure) ? loadResult(context, release) : undefined;
     const {
-      awaitingIds = [],
+      awaiting = [],
       isHeld,
       revision,
       urls = [],
@@ -83,17 +86,30 @@ export function reportRelease(
       return ["ok", `${only ? "Service" : "Stack"} ${name} is up to date`];
     };
     const [tone, text] = describe();
-    const [serviceId, another] = failure ? [] : awaitingIds;
-    const next =
-      serviceId &&
-      !another &&
-      ({ label: "Promote", action: { kind: "promote", serviceId } } as const);
-    return { ...base, tone, text, revision, links: failure ? [] : urls, ...(next && { next }) };
+    const choices = failure ? {} : await offerChoices(context, awaiting, stack, only === undefined);
+    return { ...base, tone, text, revision, links: failure ? [] : urls, ...choices };
   };
   if (!quiet && !dryRun) context.conclude?.(judge);
   return (begun) => {
     release = begun;
   };
+}
+
+/** The ways forward and back for services whose canaries wait. `isWhole` is false if the stack may have others. */
+export async function offerChoices(
+  context: CommandContext,
+  [service, another]: readonly Service[],
+  stack?: string,
+  isWhole = false,
+): Promise<Pick<Verdict, "back" | "next">> {
+  if (service === undefined || (another && !isWhole)) return {};
+  const serviceId = service.id;
+  const action: Action =
+    another && stack ? { kind: "promote-stack", name: stack } : { kind: "promote", serviceId };
+  const next = { label: "Promote", action };
+  const { action: way } = await loadWayBack(context, { service, stack });
+  if (way?.kind === "rollback-stack") return { next, back: toStackRollback(way) };
+  return { next, ...(way && !another && { back: { kind: "rollback", serviceId } }) };
 }
 
 async function loadResult(context: CommandContext, { only, stack }: Release): Promise<Result> {
@@ -111,7 +127,7 @@ async function loadResult(context: CommandContext, { only, stack }: Release): Pr
   return {
     revision: isCurrent ? latest.number : undefined,
     isHeld: hasHeldService({ ...present, services }, stack),
-    awaitingIds: services.filter((it) => findHoldReason(it) === "promotion").map(({ id }) => id),
+    awaiting: services.filter((it) => findHoldReason(it) === "promotion"),
     urls: await findUrls(context, services, present),
   };
 }

@@ -11,6 +11,7 @@ import { listProblems } from "../../operations/list-problems.ts";
 import { type NextMessage, watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
 import { withWayBack } from "../../view-model/advice/way-back.ts";
 import type { ListedSwarm, ViewStore } from "../../view-model/store.ts";
+import { adviseOnHooks } from "./hook-advice.ts";
 import { withCancel } from "./scope.ts";
 
 const recordKinds = [moveRecords];
@@ -55,7 +56,7 @@ export async function startFeed(context: CommandContext, store: ViewStore): Prom
     async list() {
       const [swarm, problems] = await Promise.all([listSwarm(context), tryProblems(context)]);
       store.reset(swarm);
-      store.setProblems(problems.map(withWayBack));
+      store.setProblems(problems);
     },
     async follow(next) {
       const over = new AbortController();
@@ -119,10 +120,11 @@ async function pollProblems(context: CommandContext, store: ViewStore): Promise<
 
 /** The rest of the view works without the list, but an empty one would say that all is well. */
 async function tryProblems(context: CommandContext): Promise<readonly Problem[]> {
-  return await listProblems(context).catch((error: unknown) => {
+  const listed = await listProblems(context).catch((error: unknown) => {
     const { kind, parts } = toCliError(error, "status");
     if (kind !== "failed" && kind !== "timeout") throw error;
     const title = "The problems cannot be listed";
     return [toProblem(warning("list-failed", "swarm", "swarm", title, parts))];
   });
+  return (await adviseOnHooks(context, listed)).map(withWayBack);
 }

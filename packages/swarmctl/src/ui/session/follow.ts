@@ -8,7 +8,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { findService } from "../../operations/find-object.ts";
 import { type Awaited, awaitService } from "../../operations/service/await-service.ts";
 import { tellNowhere } from "../../operations/service/tell-nowhere.ts";
-import { loadUrls } from "../../stack/report/release-report.ts";
+import { loadUrls, offerChoices } from "../../stack/report/release-report.ts";
 import type { Verdict } from "../../view-model/steps.ts";
 
 export type Follow = (context: CommandContext) => Promise<Omit<Verdict, "kind">>;
@@ -43,11 +43,15 @@ export function followService(
     const service = await findService(context, serviceId);
     await awaitService(context, { ...options, service, endsOnCrashLoop: true });
     await tellNowhere(context, service).catch(skipFailure);
-    const hold = findHoldReason(await findService(context, serviceId));
+    const latest = await findService(context, serviceId);
+    const hold = findHoldReason(latest);
     if (hold === undefined || options.isScaling)
       return { tone: "ok", text: done, links: await loadUrls(context, service) };
-    const next = { label: "Promote", action: { kind: "promote", serviceId } } as const;
     const text = `The update of ${serviceName(service)} is held`;
-    return { tone: "warning", text, ...(hold === "promotion" && { next }) };
+    return {
+      tone: "warning",
+      text,
+      ...(hold === "promotion" && (await offerChoices(context, [latest]))),
+    };
   };
 }

@@ -19,6 +19,16 @@ export function findRow<Row extends { readonly id: string; readonly name: string
   return named.length === 1 ? named[0] : undefined;
 }
 
+export function toStackRollback({
+  name: stack,
+  revision,
+}: {
+  readonly name: string;
+  readonly revision?: number | undefined;
+}): Action {
+  return { kind: "rollback-stack", stack, ...(revision !== undefined && { revision }) };
+}
+
 export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer {
   switch (remedy.kind) {
     case "check-backups":
@@ -48,10 +58,8 @@ export function toOffer(remedy: Remedy, { nodes, services }: ViewMirror): Offer 
       const node = findRow(nodes.rows, remedy.name);
       return node ? { kind: remedy.kind, nodeId: node.id } : "link";
     }
-    case "rollback-stack": {
-      const { kind, name: stack, revision } = remedy;
-      return revision === undefined ? { kind, stack } : { kind, stack, revision };
-    }
+    case "rollback-stack":
+      return toStackRollback(remedy);
     case "backup-status":
     case "explain":
     case "gateway-status":

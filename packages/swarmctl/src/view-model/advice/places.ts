@@ -85,6 +85,7 @@ export const places: Readonly<Record<string, Place>> = {
   "stack history": view("the history", "stacks/ID/history"),
   "stack logs": view("the logs", "stacks/ID/logs"),
   "stack ls": view("the list of stacks", "stacks"),
+  "stack promote": button("services", "Promote", "stacks/ID"),
   "stack ps": view("the services", "stacks/ID"),
   "stack rm": button("services", "Remove stack", "stacks/ID"),
   "stack rollback": button("services", "Roll back", "stacks/ID/history", "--to", "--dry-run"),

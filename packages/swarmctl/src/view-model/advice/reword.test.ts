@@ -7,7 +7,7 @@ import { ViewMirror } from "../mirror.ts";
 import type { Access } from "../rights.ts";
 import type { ViewUpdate } from "../summaries.ts";
 import { toOffer } from "./offers.ts";
-import { classify, reword } from "./reword.ts";
+import { classify, isOpen, reword } from "./reword.ts";
 import { withWayBack } from "./way-back.ts";
 
 const rows = (...pairs: (readonly [string, string])[]) => ({
@@ -136,3 +136,13 @@ test.each([
     }
   },
 );
+
+test.each([
+  ["services/s1", "s1", true],
+  ["services/s1", "web", true],
+  ["services/s1/logs", "s1", false],
+  ["services/s1", "", false],
+  ["services", "s1", false],
+])("a link to %s on the screen of service '%s' does nothing: %s", (path, id, is) => {
+  expect(isOpen(path, { section: "services", id, tab: "" }, mirror)).toBe(is);
+});

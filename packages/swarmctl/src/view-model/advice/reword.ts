@@ -36,7 +36,12 @@ const tables = { nodes: "node", services: "service", stacks: "stack", tasks: "ta
 /** Longer texts are not searched, because the pattern can take quadratic time. */
 const lengthMax = 10_000;
 
-export function reword(given: string, remedy: Remedy | undefined, reader: Reader): readonly Part[] {
+export function reword(
+  given: string,
+  remedy: Remedy | undefined,
+  reader: Reader,
+  wayBack?: Remedy,
+): readonly Part[] {
   if (given.length > lengthMax) return [{ kind: "text", text: given }];
   // Without a quoted command, "the command" is the page's own action.
   const text = given.includes("'") ? given : given.replace("run the command again", "try again");
@@ -47,7 +52,7 @@ export function reword(given: string, remedy: Remedy | undefined, reader: Reader
   for (const { 0: all, 1: verb, 2: command = "", index } of text.matchAll(quoted)) {
     const before = text.slice(end, index);
     end = index + all.length;
-    const { part, right, verb: own } = replace(command, text, remedy, reader);
+    const { part, right, verb: own } = replace(command, text, [remedy, wayBack], reader);
     const isDenied =
       right !== undefined && !hasRight({ user: reader.access?.user, isReadOnly: false }, right);
     // Such a sentence is meant to be passed on.
@@ -77,7 +82,7 @@ function nameHolder(right: Right): string {
 function replace(
   command: string,
   text: string,
-  remedy: Remedy | undefined,
+  remedies: readonly (Remedy | undefined)[],
   { access, mirror }: Reader,
 ): Replacement {
   const [program, ...words] = command.split(" ");
@@ -85,7 +90,8 @@ function replace(
   if (program !== "swarmctl" || access === undefined) return code;
   // The action's plan asks for consent to each risk.
   const [plain] = command.split(" --accept-risk ");
-  const offer = remedy && formatAction(remedy) === plain ? toOffer(remedy, mirror) : "link";
+  const remedy = remedies.find((it) => it && formatAction(it) === plain);
+  const offer = remedy ? toOffer(remedy, mirror) : "link";
   if (typeof offer === "object") {
     const { label, right: usual } = actionTable[offer.kind];
     const right = remedy?.kind === "back-up-swarm" ? "swarm" : usual;
@@ -153,4 +159,16 @@ function toLink({ label, path, right }: Place, words: readonly string[], mirror:
 
 function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Whether a link's path names the screen that is open. An address can have an object's name in place of its ID. */
+export function isOpen(
+  path: string,
+  open: Readonly<Record<"section" | "id" | "tab", string>>,
+  mirror: ViewMirror,
+): boolean {
+  const [section = "", id = "", tab = ""] = path.split("/");
+  if (section !== open.section || tab !== open.tab) return false;
+  if (id === open.id || !Object.hasOwn(tables, section)) return id === open.id;
+  return mirror[section as keyof typeof tables].rows.get(id)?.name === open.id;
 }

@@ -2,11 +2,11 @@
 
 import { type ComponentType, createContext, use } from "react";
 import type { Action } from "../../../../view-model/actions.ts";
-import { type Part, reword } from "../../../../view-model/advice/reword.ts";
+import { isOpen, type Part, reword } from "../../../../view-model/advice/reword.ts";
 import { ViewMirror } from "../../../../view-model/mirror.ts";
 import type { Reason } from "../../../../view-model/summaries.ts";
 import { LiveContext } from "../data/live.ts";
-import { href } from "../location.ts";
+import { href, useLocation } from "../location.ts";
 import { capitalize } from "./status.tsx";
 
 /** Passed in, because the dialog that the button opens shows advice too. */
@@ -14,17 +14,30 @@ export const AdviceButton = createContext<ComponentType<{ action: Action; isRead
   () => null,
 );
 
+/** The labels of the buttons that follow the advice. */
+export const NearbyButtons = createContext<readonly string[]>([]);
+
 /** Before the login, there is no screen to link to. */
 const nowhere = { access: undefined, mirror: new ViewMirror() };
 
-export function useAdvice(): (text: string, action?: Reason["action"]) => readonly Part[] {
+type Remedy = Reason["action"];
+
+export function useAdvice(): (text: string, action?: Remedy, wayBack?: Remedy) => readonly Part[] {
   const live = use(LiveContext);
   const reader = live ? { access: live.session.info, mirror: live.mirror } : nowhere;
-  return (text, action) => reword(text, action, reader);
+  return (text, action, wayBack) => reword(text, action, reader, wayBack);
 }
 
-export function Advice({ text, action }: { text: string; action?: Reason["action"] | undefined }) {
-  return <Parts parts={useAdvice()(text, action)} />;
+export function Advice({
+  text,
+  action,
+  wayBack,
+}: {
+  text: string;
+  action?: Remedy;
+  wayBack?: Remedy;
+}) {
+  return <Parts parts={useAdvice()(text, action, wayBack)} />;
 }
 
 export function Parts({ parts }: { parts: readonly Part[] }) {
@@ -51,18 +64,27 @@ function Piece({ part }: { part: Part }) {
         </code>
       );
     case "link":
-      return (
-        <a className="inline" href={href(part.path)}>
-          {part.text}
-        </a>
-      );
+      return <Link {...part} />;
     case "button":
       return <Button action={part.action} isReady />;
   }
 }
 
+/** A link to the open screen would do nothing, and one to a button that is at hand would be a detour. */
+function Link({ path, text }: { path: string; text: string }) {
+  const { mirror } = use(LiveContext) ?? nowhere;
+  const location = useLocation();
+  const label = use(NearbyButtons).find((it) => text.startsWith(`${it} on `));
+  if (label || isOpen(path, location, mirror)) return <b>{label ?? text}</b>;
+  return (
+    <a className="inline" href={href(path)}>
+      {text}
+    </a>
+  );
+}
+
 export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
-  return reasons.map(({ why, remedy, action }) => (
+  return reasons.map(({ why, remedy, action, wayBack }) => (
     <div className="reason" key={why}>
       {why && (
         <p>
@@ -71,7 +93,7 @@ export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
       )}
       {remedy && (
         <p>
-          <Advice text={toSentence(remedy, true)} action={action} />
+          <Advice text={toSentence(remedy, true)} action={action} wayBack={wayBack} />
         </p>
       )}
     </div>

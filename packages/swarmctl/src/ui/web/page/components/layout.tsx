@@ -54,10 +54,13 @@ function HeadTools({ children }: { children: ReactNode }) {
 export function Card({
   title,
   tools,
+  submit,
   children,
 }: {
   title?: string;
   tools?: ReactNode;
+  /** Tools that follow the content in the tab order. They are shown in the head, where new content cannot move them. */
+  submit?: ReactNode;
   children: ReactNode;
 }) {
   return (
@@ -69,6 +72,7 @@ export function Card({
         </div>
       )}
       {children}
+      {submit && <div className="row card-submit">{submit}</div>}
     </section>
   );
 }

@@ -9,6 +9,8 @@ import { useLive } from "./live.ts";
 export interface StartOptions {
   /** The action is complete, so the dialog shows no inputs, and plans it at once. */
   readonly isReady?: boolean | undefined;
+  /** Replaces the action's usual label on the button that confirms it. */
+  readonly confirmLabel?: string | undefined;
   /** Receives the outcome of the confirmed action, even after its dialog has closed. */
   readonly onEnd?: ((outcome: Outcome<Verdict>) => void) | undefined;
 }

@@ -42,7 +42,7 @@ function StoredCard({ stack }: { stack: string }) {
     </>
   );
   return (
-    <Card title="Variables" tools={tools}>
+    <Card title="Variables" submit={tools}>
       {failure && <FailureNotice failure={failure} tone="warning" />}
       {!needsEditor && <Conflict editing={editing} />}
       {hasDraft && needsEditor && <Notice tone="idle">{describeDraft(draft, paths)}</Notice>}

@@ -203,6 +203,7 @@ function OldCopies({ name, all }: { name: string; all: readonly OldCopiesSummary
         {all.slice(0, showsAll ? undefined : oldCopiesMax).map((copy, index) => {
           const { createdAt, hosts, nodeId, originals, reason } = copy;
           const moment = createdAt === 0 ? "" : formatMoment(createdAt, Date.now());
+          const label = index === 0 && reason === "restore" ? "Undo restore" : "Put back";
           return (
             <li key={`${nodeId} ${copy.name}`}>
               <div>
@@ -214,7 +215,8 @@ function OldCopies({ name, all }: { name: string; all: readonly OldCopiesSummary
               </div>
               <ActionButton
                 action={{ kind: "revert-copy", name: copy.name, node: nodeId }}
-                label={index === 0 && reason === "restore" ? "Undo restore" : "Put back"}
+                label={label}
+                confirmLabel={label}
                 of={`${name}, ${moment}`}
               />
             </li>

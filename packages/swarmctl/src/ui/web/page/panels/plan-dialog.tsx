@@ -29,9 +29,10 @@ interface PlanDialogProps {
 }
 
 export function PlanDialog({ opening, onClose, onUnseen }: PlanDialogProps) {
-  const { ended, initial, isReady, onEnd } = opening;
+  const { confirmLabel, ended, initial, isReady, onEnd } = opening;
   const form = useRef<HTMLFormElement>(null);
-  const { isTyped, label } = actionTable[initial.kind];
+  const { isTyped } = actionTable[initial.kind];
+  const label = confirmLabel ?? actionTable[initial.kind].label;
   const plansAtOnce = isReady || !isTyped;
   const [draft, setDraft] = useState<Action | undefined>(initial);
   const [action, setAction] = useState(plansAtOnce && !ended ? initial : undefined);
@@ -45,7 +46,7 @@ export function PlanDialog({ opening, onClose, onUnseen }: PlanDialogProps) {
     ended,
     onEnd,
     isOpen: () => form.current !== null,
-    onUnseen: (ended) => onUnseen({ onEnd, initial: action ?? initial, isReady: true, ended }),
+    onUnseen: (ended) => onUnseen({ ...opening, initial: action ?? initial, isReady: true, ended }),
   });
   const startPlan = (): void => {
     reset();

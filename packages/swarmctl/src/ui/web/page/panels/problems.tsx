@@ -3,19 +3,30 @@
 import { excerptsMax, keepCause } from "@swarmkit/spec/text";
 import Anser from "anser";
 import { memo, useId, useState } from "react";
+import {
+  asksToRepeat,
+  findCauses,
+  hasFailedHook,
+  type Incident,
+  rewordRepeat,
+  toFinish,
+  toIncidents,
+} from "../../../../view-model/advice/incidents.ts";
 import type { Part } from "../../../../view-model/advice/reword.ts";
 import type { ViewMirror } from "../../../../view-model/mirror.ts";
 import type { Problem } from "../../../../view-model/summaries.ts";
 import { Parts, Reasons, Sentence, toSentence, useAdvice } from "../components/advice.tsx";
 import { Icon } from "../components/icon.tsx";
 import { Time } from "../components/text.tsx";
-import { useLive, useMirror, useRows } from "../data/live.ts";
+import { useLive, useMirror, useRight, useRows } from "../data/live.ts";
 import { bySeverity } from "../data/order.ts";
 import { useQuery } from "../data/query.ts";
 import { href, stackHref, useLocation } from "../location.ts";
 import { ActionButton, RetryMoves } from "./actions.tsx";
 
 const moreProblemsMax = 50;
+/** More would push the cause off the screen. */
+const effectsMax = 3;
 /** With more, the button would not fit on a phone's first screen. */
 const logLinesMax = 4;
 
@@ -29,17 +40,20 @@ interface Scope {
 export function Incidents(scope: Scope) {
   const { mirror } = useLive();
   useMirror(({ services }) => services.version);
-  const problems = useRows("problems", bySeverity).filter((it) => concerns(it, scope, mirror));
+  const problems = useRows("problems", bySeverity);
+  // A string, so that only a change of the groups renders the cards again.
+  const causes = useMirror(() => findCauses(problems, mirror).join("\n"));
+  const incidents = toIncidents(problems, causes.split("\n"), (it) => concerns(it, scope, mirror));
   const [limit, setLimit] = useState(excerptsMax);
-  if (problems.length === 0) return null;
+  if (incidents.length === 0) return null;
   return (
     <section className="stack" aria-label="Problems">
-      {problems.slice(0, limit).map((problem, index) => (
-        <Incident key={problem.id} problem={problem} showsLog={index < excerptsMax} />
+      {incidents.slice(0, limit).map((incident, index) => (
+        <IncidentCard key={incident.cause.id} {...incident} showsLog={index < excerptsMax} />
       ))}
-      {problems.length > limit && (
+      {incidents.length > limit && (
         <button type="button" className="button" onClick={() => setLimit(limit + moreProblemsMax)}>
-          Show more ({problems.length - limit} hidden)
+          Show more ({incidents.length - limit} hidden)
         </button>
       )}
     </section>
@@ -54,65 +68,147 @@ function concerns({ kind, name, objectId }: Problem, { id, stack }: Scope, mirro
   return stack === undefined || (kind === "stack" ? name : owner?.stack) === stack;
 }
 
-const Incident = memo(function Incident(props: { problem: Problem; showsLog: boolean }) {
-  const { problem, showsLog } = props;
-  const { changedAt, kind, name, objectId, reasons, severity, title } = problem;
+const IncidentCard = memo(function IncidentCard(props: Incident & { showsLog: boolean }) {
+  const { cause, effects, showsLog } = props;
+  const { changedAt, severity, title } = cause;
   const titleId = useId();
-  const advise = useAdvice();
-  // The rows that the advice links to can arrive after the problem.
-  useMirror(({ nodes, services }) => nodes.rows.size + services.rows.size);
-  const remedies = reasons.map((it) =>
-    it.remedy ? advise(toSentence(it.remedy, true), it.action) : [],
-  );
-  const main = Math.max(
-    0,
-    remedies.findIndex((parts) => parts.some(isButton)),
-  );
-  const parts = remedies[main] ?? [];
-  const button = parts.find(isButton);
-  const why = reasons[main]?.why ?? title;
-  const others = reasons.filter((_, index) => index !== main);
-  // "Use Roll back." would only repeat the button.
-  const isObvious =
-    parts.length === 3 && parts[0]?.text === "Use " && parts[2]?.text === "." && button;
+  const age = changedAt > 0 && <Time at={changedAt} />;
+  const shown = effects.slice(0, effectsMax);
+  const rest = effects.slice(effectsMax);
+  const toEffect = (it: Problem) => <Effect key={it.id} problem={it} />;
   return (
     <article className="card incident" data-tone={severity} aria-labelledby={titleId}>
       <header>
         <Icon name="alert" tone={severity} />
         <h2 id={titleId}>
           <span className="visually-hidden">{severity}: </span>
-          {title}
+          {shown.length === 0 ? title : describeIncident(cause, effects)}
         </h2>
-        {changedAt > 0 && <Time at={changedAt} />}
+        {shown.length === 0 && age}
       </header>
+      {shown.map(toEffect)}
+      {rest.length > 0 && (
+        <details>
+          <summary className="muted">{rest.length} more</summary>
+          {rest.map(toEffect)}
+        </details>
+      )}
+      {shown.length > 0 && (
+        <div className="row">
+          <h3>{title}</h3>
+          {age}
+        </div>
+      )}
+      <Cause problem={cause} showsLog={showsLog} hasEffects={shown.length > 0} />
+    </article>
+  );
+});
+
+function describeIncident({ title }: Problem, effects: readonly Problem[]): string {
+  const names = [...new Set(effects.map(({ name }) => name))];
+  const subject = names.length > 2 ? `${names.length} services` : names.join(" and ");
+  return `${subject} ${names.length > 1 ? "are" : "is"} affected: ${title.charAt(0).toLowerCase()}${title.slice(1)}`;
+}
+
+function Effect({ problem }: { problem: Problem }) {
+  return (
+    <div className="effect">
+      <h3>{problem.title}</h3>
+      <Reasons reasons={problem.reasons} />
+      <div className="row">
+        <Links problem={problem} />
+      </div>
+    </div>
+  );
+}
+
+function Cause(props: { problem: Problem; showsLog: boolean; hasEffects: boolean }) {
+  const { hasEffects, problem, showsLog } = props;
+  const { kind, name, objectId, reasons, title } = problem;
+  const advise = useAdvice();
+  // The rows that the advice links to can arrive after the problem.
+  useMirror(({ nodes, services }) => nodes.rows.size + services.rows.size);
+  const { editable, finish, toOwnWords } = useWayForward(problem);
+  const remedies = reasons.map((it) =>
+    it.remedy ? advise(toSentence(toOwnWords(it.remedy), true), it.action, it.wayBack) : [],
+  );
+  const main = Math.max(
+    0,
+    remedies.findIndex((parts) => parts.some(isButton)),
+  );
+  const parts = remedies[main] ?? [];
+  const buttons = parts.filter(isButton);
+  const why = reasons[main]?.why ?? title;
+  const others = reasons.filter((_, index) => index !== main);
+  // "Use Promote, or use Roll back." would only repeat the buttons.
+  const isObvious = parts.every((it) => isButton(it) || /^(?:Use |, or use |\.)$/.test(it.text));
+  return (
+    <>
       {why !== title && (
         <p className="muted">
           <Sentence text={why} />
         </p>
       )}
       <LastLines problem={problem} isAsked={showsLog} />
-      {parts.length > 0 && !isObvious && (
+      {!isObvious && (
         <p>
           <Parts parts={parts.map((it) => (isButton(it) ? { kind: "name", text: it.text } : it))} />
         </p>
       )}
       <div className="row">
-        {button && <ActionButton action={button.action} of={name} isPrimary isReady />}
+        {finish && <ActionButton action={finish} of={name} isPrimary isReady />}
+        {[...Map.groupBy(buttons, ({ text }) => text)].map(
+          ([text, [it]], index) =>
+            it && (
+              <ActionButton
+                key={text}
+                action={it.action}
+                of={name}
+                isPrimary={index === 0 && !finish}
+                isReady
+              />
+            ),
+        )}
+        {editable && (
+          <a
+            className="button"
+            href={`${stackHref(editable)}/edit`}
+            aria-label={`Edit ${editable}`}
+          >
+            Edit
+          </a>
+        )}
         {kind === "node" && problem.id === objectId && <RetryMoves nodeId={objectId} />}
         <Links problem={problem} />
       </div>
       {others.length > 0 && (
         // Without a button, the way out may be among the other causes.
-        <details open={!button}>
+        <details open={buttons.length === 0 && !hasEffects}>
           <summary className="muted">
             {others.length === 1 ? "1 more cause" : `${others.length} more causes`}
           </summary>
           <Reasons reasons={others} />
         </details>
       )}
-    </article>
+    </>
   );
-});
+}
+
+/** Only another deployment gets past an interruption or a failed hook. */
+function useWayForward(problem: Problem) {
+  const { name, objectId, reasons } = problem;
+  const mayDeploy = useRight("services");
+  const isInterrupted = mayDeploy && reasons.some(({ remedy }) => asksToRepeat(remedy));
+  const stack = useMirror(({ services }) => services.rows.get(objectId)?.stack);
+  const { value } = useQuery("project", isInterrupted ? { stack: name } : undefined);
+  const finish = isInterrupted && value ? toFinish(name, value) : undefined;
+  const hookStack = mayDeploy && hasFailedHook(problem) && stack;
+  return {
+    finish,
+    editable: isInterrupted ? !finish && name : hookStack,
+    toOwnWords: (remedy: string) => rewordRepeat(remedy, finish !== undefined),
+  };
+}
 
 function isButton(part: Part): part is Part & { kind: "button" } {
   return part.kind === "button";

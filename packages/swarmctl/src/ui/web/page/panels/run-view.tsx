@@ -1,6 +1,7 @@
 // A confirmed action: its live replicas while it runs, and then its verdict or its failure.
 import { type ReactNode, useState } from "react";
 import { formatElapsed } from "../../../../format/progress.ts";
+import { actionTable } from "../../../../view-model/actions.ts";
 import type { Failure } from "../../../../view-model/session.ts";
 import {
   type LogStep,
@@ -8,7 +9,7 @@ import {
   stepsOf,
   type Verdict,
 } from "../../../../view-model/steps.ts";
-import { Parts, Sentence, toSentence, useAdvice } from "../components/advice.tsx";
+import { NearbyButtons, Parts, Sentence, toSentence, useAdvice } from "../components/advice.tsx";
 import { ExternalLink } from "../components/external-link.tsx";
 import { Icon } from "../components/icon.tsx";
 import { Notice } from "../components/states.tsx";
@@ -28,6 +29,7 @@ export function RunView({ run: { outcome, steps } }: { run: Run }) {
   const [activity] = stepsOf(steps, "progress");
   const replicas = stepsOf(steps, "replicas");
   if (outcome?.ok === false) return <FailureView failure={{ ...outcome.failure, steps }} />;
+  const { back, next } = outcome?.value ?? {};
   return (
     <>
       <div role="status">
@@ -50,7 +52,9 @@ export function RunView({ run: { outcome, steps } }: { run: Run }) {
       {!outcome && activity?.text && replicas.every(({ state }) => state !== "under-way") && (
         <p className="muted activity">{activity.text}</p>
       )}
-      <Messages steps={steps} />
+      <NearbyButtons value={[next?.label ?? [], back ? actionTable[back.kind].label : []].flat()}>
+        <Messages steps={steps} />
+      </NearbyButtons>
       {stepsOf(steps, "log").map((log) => (
         <Log key={log.title} {...log} />
       ))}
@@ -187,10 +191,11 @@ interface NextProps {
 /** The buttons for what the user may want to do after an action. */
 export function NextActions({ failure, verdict }: NextProps) {
   const remedy = useRemedy(failure).find((part) => part.kind === "button");
-  const { next } = verdict ?? {};
+  const { back, next } = verdict ?? {};
   return (
     <>
-      {next && <ActionButton {...next} isReady />}
+      {back && <ActionButton action={back} isReady />}
+      {next && <ActionButton {...next} confirmLabel={next.label} isReady />}
       {remedy && <ActionButton action={remedy.action} isReady isPrimary />}
     </>
   );
