@@ -149,13 +149,22 @@ test("a restore waits while the repository is busy", async () => {
 });
 
 test("the undo includes the data that a replica has left on a node which was down", async () => {
-  const { hosts, nodes, plan } = await backUp(["a:/a"], ["shop_a"], { replicas: 2, placement: {} });
+  const { context, hosts, nodes, plan, queries } = await backUp(["a:/a"], ["shop_a"], {
+    replicas: 2,
+    placement: {},
+  });
   const lost = nodes[0].hostname;
   await hosts.setPower(lost, false);
   const planned = await plan(restore);
   expect(planned.lines).toContainEqual(expect.stringContaining(`${lost} is down`));
   const { next } = await planned.apply();
+  expect((await plan(next.action)).lines).toContain(`${lost} has some of this data and is down`);
   await hosts.setPower(lost, true);
+  const serviceIds = [hosts.findService("shop_db").id];
+  const [data] = (await queries.data(context, { serviceIds }, undefined)).rows;
+  expect(data.oldCopies).toMatchObject([
+    { reason: "restore", hosts: expect.arrayContaining([lost]) },
+  ]);
   expect(await (await plan(next.action)).apply()).toMatchObject({ tone: "ok" });
   expect(hosts.runningOn.map((id) => hosts.node(id).read("shop_a"))).toEqual([later, later]);
 });

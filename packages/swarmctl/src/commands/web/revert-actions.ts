@@ -13,7 +13,7 @@ import { copyOn, listDisplaced, listMountings, toData } from "@swarmkit/spec/dat
 import { replacedName } from "@swarmkit/spec/local-data-operations";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { nameSome, nodeName, serviceName } from "../../format/names.ts";
-import { listUndoCopies } from "../../operations/backups/await-restores.ts";
+import { findNamedCopies } from "../../operations/backups/await-restores.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
 import type { LabeledCopy } from "../../operations/local-data/old-copies.ts";
@@ -94,10 +94,9 @@ async function chooseCopies(
   const plan = async (copies: readonly LabeledCopy[]): Promise<readonly Revert[]> =>
     await Promise.all(copies.map((it) => toRevert(context, it, undefined)));
   if (undone && replacedName.test(name)) {
-    const wanted = listUndoCopies(undone.notes);
-    const all = await readLocalData(context.client, listDisplaced);
-    const copies = all.filter((it) =>
-      wanted.some((one) => one.name === it.name && [it.hostname, ""].includes(one.host)),
+    const copies = findNamedCopies(
+      undone.notes,
+      await readLocalData(context.client, listDisplaced),
     );
     if (copies.length > 0) return { reverts: inOrder(await plan(copies)), undone };
   }
@@ -135,7 +134,16 @@ function describeRevert(state: SwarmState, choice: Choice): Description {
   const targets = listTargets(service).map(({ target }) => target);
   const remarkOf = ({ target }: Mount) =>
     targets.includes(target) ? "replaced by the old copy" : undefined;
-  const steps = describeEffect(state, service, remarkOf);
+  const warnings = [...new Set(reverts.map((it) => it.nodeId))]
+    .filter((id) => state.get("node", id)?.status.state === "DOWN")
+    .map(
+      (id): Step => ({
+        kind: "warning",
+        text: `${nameNode(state, id)} has some of this data and is down`,
+        remedy: "bring it back first",
+      }),
+    );
+  const steps = [...describeEffect(state, service, remarkOf), ...warnings];
   return { service, steps, gap: findGap(state, service, choice), host };
 }
 

@@ -83,6 +83,16 @@ export function listUndoCopies(notes: string): readonly UndoCopy[] {
   });
 }
 
+export function findNamedCopies<Copy extends { readonly name: string; readonly hostname: string }>(
+  notes: string,
+  all: readonly Copy[],
+): readonly Copy[] {
+  const wanted = listUndoCopies(notes);
+  return all.filter((it) =>
+    wanted.some((one) => one.name === it.name && [it.hostname, ""].includes(one.host)),
+  );
+}
+
 /** The leader's notes include the command that undoes the restore, for which a user interface has a button. */
 function toNoteSteps(notes: string): readonly Step[] {
   return notes

@@ -1,11 +1,12 @@
 // Each service's volumes and directories, with the old copies that can take their place.
 import type { Service } from "@swarmkit/proto/types";
-import { isExcluded, toContainerPath } from "@swarmkit/spec/backups";
+import { isExcluded, restoreRecords, toContainerPath } from "@swarmkit/spec/backups";
 import { type DisplacedCopy, listDisplaced, listMountings } from "@swarmkit/spec/data-model";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
-import { findResources, type SwarmState } from "@swarmkit/spec/swarm-state";
+import { findRecord, findResources, type SwarmState } from "@swarmkit/spec/swarm-state";
 import { ignoring } from "../../client/rpc-error.ts";
 import { serviceName } from "../../format/names.ts";
+import { findNamedCopies } from "../../operations/backups/await-restores.ts";
 import { listDataMounts } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
@@ -33,7 +34,9 @@ export async function listData(
     state
       .find("service", { by: "all" })
       .filter(({ id }) => serviceIds.includes(id))
-      .map((service) => summarize(state, service, copies))
+      .map((service) =>
+        summarize(state, service, copies, asksNodes ? findUndo(state, service, copies) : []),
+      )
       .filter(({ mounts, oldCopies }) => mounts.length + oldCopies.length > 0),
   );
   return { rows, notes: [] };
@@ -43,6 +46,7 @@ function summarize(
   state: SwarmState,
   service: Service,
   copies: readonly LabeledCopy[],
+  undo: readonly LabeledCopy[],
 ): DataSummary {
   const name = serviceName(service);
   const written = listMountings(state, service).filter(({ isWritable }) => isWritable);
@@ -53,7 +57,9 @@ function summarize(
       (it) => unmountedRecords.read(it).service === name,
     );
   const groups = Map.groupBy(
-    copies.filter(isOwn).sort((left, right) => right.atMs - left.atMs),
+    copies
+      .filter((it) => isOwn(it) && !undo.includes(it))
+      .sort((left, right) => right.atMs - left.atMs),
     toOperation,
   );
   const toSummary = (first: DisplacedCopy, all: readonly LabeledCopy[]): OldCopiesSummary => ({
@@ -71,8 +77,20 @@ function summarize(
       target: toContainerPath(target),
       isExcluded: isExcluded(service.spec, target),
     })),
-    oldCopies: [...groups.values()].flatMap((all) => (all[0] ? toSummary(all[0], all) : [])),
+    oldCopies: [undo, ...groups.values()].flatMap((all) => (all[0] ? toSummary(all[0], all) : [])),
   };
+}
+
+/** Returns the copies that undo the latest restore, which include data that it has left on a node that was down. */
+function findUndo(
+  state: SwarmState,
+  { spec }: Service,
+  copies: readonly LabeledCopy[],
+): readonly LabeledCopy[] {
+  const record = findRecord(state, restoreRecords, spec.annotations.name);
+  const named = record?.reverts.length === 0 ? findNamedCopies(record.notes, copies) : [];
+  const first = named.find(({ reason }) => reason === "restore");
+  return first ? [first, ...named.filter((it) => it !== first)] : [];
 }
 
 /** A replica that continues on another node leaves all of its data in place, without a label. */
