@@ -162,7 +162,8 @@ function RestorePoints({
             {(showsAll ? all : first).map(({ bytes, createdAt, id: backupId, marks }) => {
               const moment = formatMoment(createdAt, Date.now());
               const facts = [
-                bytes > 0 ? formatBytes(bytes) : "empty, or not measured yet",
+                // The repository learns a backup's size only from the next backup.
+                bytes > 0 ? formatBytes(bytes) : "size unknown",
                 describeOrigin(createdAt, all, oldCopies),
                 ...marks.filter((it) => it !== "unscheduled"),
               ];
