@@ -168,3 +168,47 @@ test("the undo includes the data that a replica has left on a node which was dow
   expect(await (await plan(next.action)).apply()).toMatchObject({ tone: "ok" });
   expect(hosts.runningOn.map((id) => hosts.node(id).read("shop_a"))).toEqual([later, later]);
 });
+
+test("the undo takes the copy that a replica was using, and not a stale one on its new node", async () => {
+  const hosts = new OldCopyHosts();
+  const labels = { ...backupLabels, "swarmkit.ts.sticky-volumes": "true" };
+  const deploy = { labels, replicas: 2, placement: { constraints: ["node.hostname!=node-1"] } };
+  const services = { db: { image: "db", volumes: ["a:/a"], deploy } };
+  const volumes = { a: { name: "shop_a-{{.Task.Slot}}" } };
+  await hosts.ctl("stack deploy", JSON.stringify({ services, volumes }));
+  const hostOf = (slot: number) =>
+    hosts.view
+      .find("task", { by: "slot", serviceId: hosts.findService("shop_db").id, slot })
+      .filter((it) => it.desiredState === "RUNNING")[0].nodeId;
+  const read = () => [1, 2].map((slot) => hosts.node(hostOf(slot)).read(`shop_a-${slot}`));
+  const fill = async (files: typeof saved) => {
+    for (const slot of [1, 2]) hosts.node(hostOf(slot)).write(`shop_a-${slot}`, files);
+    await hosts.wait(4000);
+  };
+  await fill(saved);
+  await hosts.enableBackups();
+  await fill({ file: "stale" });
+  const lost = hostOf(1) === "node-2" ? "node-3" : "node-2";
+  await hosts.ctl(`service move shop_db.1 ${lost}`);
+  await fill(later);
+  const { context, plan, queries } = openPage(hosts);
+
+  const [stale] = await hosts.loadOld();
+  const single = await plan({ kind: "revert-copy", name: stale.name, node: stale.node });
+  expect(single.lines).toContain("~ volume shop_a-1  replaced by the old copy");
+  expect(single.lines).toContain("the other replicas keep their data in shop_a-2");
+
+  await hosts.setPower(lost, false);
+  const { next } = await (await plan(restore)).apply();
+  await hosts.setPower(lost, true);
+  expect(read()).toEqual([saved, saved]);
+  const serviceIds = [hosts.findService("shop_db").id];
+  const [data] = (await queries.data(context, { serviceIds }, undefined)).rows;
+  const [{ name, nodeId, reason }] = data.oldCopies;
+  expect([reason, nodeId]).toEqual(["restore", lost]);
+  expect(data.oldCopies).toContainEqual(expect.objectContaining({ reason: "move" }));
+  const undo = await plan(next.action);
+  expect((await plan({ kind: "revert-copy", name, node: nodeId })).lines).toEqual(undo.lines);
+  expect(await undo.apply()).toMatchObject({ tone: "ok", text: "Undid the restore of shop_db" });
+  expect(read()).toEqual([later, later]);
+});

@@ -2,7 +2,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { BackupFile, Mount, Service } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords, toContainerPath } from "@swarmkit/spec/backups";
-import { bindingsOf, listMountings } from "@swarmkit/spec/data-model";
+import { bindingsOf, listDisplaced, listMountings } from "@swarmkit/spec/data-model";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { replacedName } from "@swarmkit/spec/local-data-operations";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
@@ -12,6 +12,7 @@ import { nameSome, nodeName, serviceName } from "../../format/names.ts";
 import { formatRelative } from "../../format/time.ts";
 import { describeOpenRisks, listUndoCopies } from "../../operations/backups/await-restores.ts";
 import { listDataMounts } from "../../operations/backups/load-statuses.ts";
+import { listPreviousCopies } from "../../operations/backups/previous-copies.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
 import { readLocalData } from "../../operations/local-data/requests.ts";
@@ -107,6 +108,7 @@ export function describeEffect(
   state: SwarmState,
   service: Service,
   remarkOf: (mount: Mount) => string | undefined,
+  namesOf = (mount: Mount): readonly string[] => [mount.source],
 ): readonly Step[] {
   const mounts = listDataMounts(state, service);
   const show = ({ source, target }: Mount): string => nameData(state, service, source) || target;
@@ -119,14 +121,16 @@ export function describeEffect(
       listMountings(state, it).some(({ name }) => replaced.some(({ source }) => source === name)),
     )
     .map(serviceName);
-  const changes = replaced.map(
-    (mount): ChangeStep => ({
-      kind: "change",
-      effect: "update",
-      type: mount.type === "BIND" ? "directory" : "volume",
-      name: show(mount),
-      remark: remarkOf(mount) ?? "",
-    }),
+  const changes = replaced.flatMap((mount) =>
+    namesOf(mount).map(
+      (source): ChangeStep => ({
+        kind: "change",
+        effect: "update",
+        type: mount.type === "BIND" ? "directory" : "volume",
+        name: show({ ...mount, source }),
+        remark: remarkOf(mount) ?? "",
+      }),
+    ),
   );
   const unchanged = [...kept, "the service's image and settings"].join(", ");
   const text = `${nameSome(sharers)} also ${sharers.length > 1 ? "use" : "uses"} this data`;
@@ -187,7 +191,14 @@ async function offerUndo(
   // An incomplete restore must be repeated or canceled first.
   if (record === undefined || record.id === last?.id || record.isIncomplete) return;
   const copies = listUndoCopies(record.notes);
-  const copy = copies.find((it) => replacedName.test(it.name)) ?? copies[0];
+  // The notes also name a stale copy on the new node of a replica that has moved.
+  const previous = await readLocalData(context.client, (state) =>
+    listPreviousCopies(state, record, listDisplaced(state)),
+  );
+  const left = previous.find((it) => !replacedName.test(it.name));
+  const copy = left
+    ? { name: left.name, host: left.hostname }
+    : (copies.find((it) => replacedName.test(it.name)) ?? copies[0]);
   if (copy === undefined) return;
   context.report({
     kind: "verdict",

@@ -10,10 +10,12 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { copyOn, listDisplaced, listMountings, toData } from "@swarmkit/spec/data-model";
+import { isTemplated } from "@swarmkit/spec/local-data";
 import { replacedName } from "@swarmkit/spec/local-data-operations";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
 import { nameSome, nodeName, serviceName } from "../../format/names.ts";
-import { findNamedCopies } from "../../operations/backups/await-restores.ts";
+import { listUndoCopies } from "../../operations/backups/await-restores.ts";
+import { listPreviousCopies } from "../../operations/backups/previous-copies.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
 import type { LabeledCopy } from "../../operations/local-data/old-copies.ts";
@@ -93,12 +95,15 @@ async function chooseCopies(
   );
   const plan = async (copies: readonly LabeledCopy[]): Promise<readonly Revert[]> =>
     await Promise.all(copies.map((it) => toRevert(context, it, undefined)));
-  if (undone && replacedName.test(name)) {
-    const copies = findNamedCopies(
-      undone.notes,
-      await readLocalData(context.client, listDisplaced),
+  if (undone) {
+    const copies = await readLocalData(context.client, (state) =>
+      listPreviousCopies(state, undone, listDisplaced(state)),
     );
-    if (copies.length > 0) return { reverts: inOrder(await plan(copies)), undone };
+    const isPrevious = copies.some((it) => it.name === name && it.nodeId === chosen[0]?.nodeId);
+    const isOfLaterAttempt =
+      replacedName.test(name) && !listUndoCopies(undone.notes).some((it) => it.name === name);
+    if (isPrevious || (isOfLaterAttempt && copies.length > 0))
+      return { reverts: inOrder(await plan(copies)), undone };
   }
   const { companions, labeled } = await findCompanions(context, chosen);
   return { reverts: inOrder([...chosen, ...(await plan(companions))]), labeled };
@@ -131,9 +136,25 @@ function describeRevert(state: SwarmState, choice: Choice): Description {
     .filter((it) => listTargets(it).length > 0)
     .sort((left, right) => listTargets(right).length - listTargets(left).length);
   if (service === undefined) return { service, steps: [], gap: "", host };
-  const targets = listTargets(service).map(({ target }) => target);
-  const remarkOf = ({ target }: Mount) =>
-    targets.includes(target) ? "replaced by the old copy" : undefined;
+  const targets = listTargets(service);
+  // The source of a mount may be a template, which stands for the volumes of all replicas.
+  const namesOf = ({ source, target }: Mount) => [
+    ...new Set(
+      targets
+        .filter((it) => it.target === target)
+        .map(({ name }) => (isTemplated(source) ? name : source)),
+    ),
+  ];
+  const remarkOf = (mount: Mount) =>
+    namesOf(mount).length > 0 ? "replaced by the old copy" : undefined;
+  const others = new Set(
+    listMountings(state, service)
+      .filter((it) => targets.some(({ target }) => target === it.target))
+      .filter((it) => !targets.some(({ user }) => user.slot === it.user.slot))
+      .map(({ name }) => nameData(state, service, name)),
+  );
+  const kept =
+    others.size > 0 ? `the other replicas keep their data in ${nameSome([...others])}` : "";
   const warnings = [...new Set(reverts.map((it) => it.nodeId))]
     .filter((id) => state.get("node", id)?.status.state === "DOWN")
     .map(
@@ -143,8 +164,8 @@ function describeRevert(state: SwarmState, choice: Choice): Description {
         remedy: "bring it back first",
       }),
     );
-  const steps = [...describeEffect(state, service, remarkOf), ...warnings];
-  return { service, steps, gap: findGap(state, service, choice), host };
+  const steps = [...describeEffect(state, service, remarkOf, namesOf), ...warnings];
+  return { service, steps, gap: findGap(state, service, choice) || kept, host };
 }
 
 function findGap(

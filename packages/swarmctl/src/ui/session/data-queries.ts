@@ -6,8 +6,8 @@ import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operat
 import { findRecord, findResources, type SwarmState } from "@swarmkit/spec/swarm-state";
 import { ignoring } from "../../client/rpc-error.ts";
 import { serviceName } from "../../format/names.ts";
-import { findNamedCopies } from "../../operations/backups/await-restores.ts";
 import { listDataMounts } from "../../operations/backups/load-statuses.ts";
+import { listPreviousCopies } from "../../operations/backups/previous-copies.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { nameData } from "../../operations/local-data/name-data.ts";
 import {
@@ -88,9 +88,9 @@ function findUndo(
   copies: readonly LabeledCopy[],
 ): readonly LabeledCopy[] {
   const record = findRecord(state, restoreRecords, spec.annotations.name);
-  const named = record?.reverts.length === 0 ? findNamedCopies(record.notes, copies) : [];
-  const first = named.find(({ reason }) => reason === "restore");
-  return first ? [first, ...named.filter((it) => it !== first)] : [];
+  const named = record?.reverts.length === 0 ? listPreviousCopies(state, record, copies) : [];
+  const first = named.find(({ reason }) => reason === "restore") ?? named[0];
+  return first ? [{ ...first, reason: "restore" }, ...named] : [];
 }
 
 /** A replica that continues on another node leaves all of its data in place, without a label. */

@@ -118,5 +118,9 @@ export function Sentence({ text }: { text: string }) {
 }
 
 export function toSentence(clause: string, isCapitalized: boolean): string {
-  return (isCapitalized ? capitalize(clause) : clause) + (/[.?!:]$/.test(clause) ? "" : ".");
+  const isCommand = /^(swarmctl|swarmd|docker) /.test(clause);
+  return (
+    (isCapitalized && !isCommand ? capitalize(clause) : clause) +
+    (/[.?!:]$/.test(clause) ? "" : ".")
+  );
 }
