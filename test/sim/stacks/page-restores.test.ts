@@ -212,3 +212,15 @@ test("the undo takes the copy that a replica was using, and not a stale one on i
   expect(await undo.apply()).toMatchObject({ tone: "ok", text: "Undid the restore of shop_db" });
   expect(read()).toEqual([later, later]);
 });
+
+test("the page knows which services have no backup method", async () => {
+  const hosts = new OldCopyHosts();
+  const db = { image: "db", volumes: ["a:/a"], deploy: { labels: backupLabels } };
+  const services = { db, web: { image: "web", volumes: ["b:/b"] } };
+  await hosts.ctl("stack deploy", JSON.stringify({ services, volumes: { a: {}, b: {} } }));
+  const { context, queries } = openPage(hosts);
+  expect((await queries.backupStatus(context, {}, undefined)).rows).toMatchObject([
+    { name: "shop_db", lacksMethod: false },
+    { name: "shop_web", lacksMethod: true },
+  ]);
+});

@@ -4,6 +4,7 @@ import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Mount, Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
+  backupMethodPolicy,
   currentKey,
   isExcluded,
   isInherited,
@@ -11,6 +12,7 @@ import {
   listWritableMounts,
   nameMount,
   repositoryRecords,
+  resolveDumpCommands,
   restoreRecords,
   statusRecords,
   swarmKey,
@@ -18,6 +20,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { isTemporaryPath, roleOf } from "@swarmkit/spec/data-model";
 import { slotOfService } from "@swarmkit/spec/local-data";
+import { readPolicy } from "@swarmkit/spec/policies";
 import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -38,6 +41,8 @@ export interface BackupStatuses {
   readonly isDamaged: boolean;
   /** The services whose latest backup lacks data that the user has not excluded. */
   readonly partialNames: readonly string[];
+  /** The services that cannot be backed up until they have a method. */
+  readonly namesWithoutMethod: readonly string[];
   /** Returns what the table does not show, one line each. */
   loadNotes(): Promise<readonly string[]>;
 }
@@ -106,8 +111,14 @@ export async function loadBackupStatuses(context: CommandContext): Promise<Backu
     location: repository?.record.location,
     isDamaged: !!check?.damage,
     partialNames,
+    namesWithoutMethod: services.filter(lacksMethod).map(serviceName),
     loadNotes,
   };
+}
+
+function lacksMethod({ spec }: Service): boolean {
+  const method = readPolicy(backupMethodPolicy, spec);
+  return resolveDumpCommands(spec).dump.length === 0 && method !== "live" && method !== "pause";
 }
 
 /** The leader keeps planning backups, but none will run. */

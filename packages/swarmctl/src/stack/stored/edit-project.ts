@@ -82,7 +82,8 @@ export async function checkBase(
 ): Promise<ProjectSummary> {
   const project = await summarizeProject(client, stack);
   const changes = listChangesSince(base, project);
-  if (changes.length > 0) throw changedMeanwhile(stack, nameSome(changes));
+  // The page capitalizes the first word, which must therefore not be a user's name.
+  if (changes.length > 0) throw changedMeanwhile(stack, `meanwhile, ${nameSome(changes)}`);
   return project;
 }
 

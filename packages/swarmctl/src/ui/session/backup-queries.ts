@@ -49,6 +49,7 @@ export async function listBackupStatuses(
       savedAt: Date.parse(savedAt) || 0,
       verifiedAt: Date.parse(verifiedAt) || 0,
       isPartial: partialNames.includes(name),
+      lacksMethod: loaded.namesWithoutMethod.includes(name),
       notes: [...notes],
     };
   });

@@ -172,6 +172,8 @@ export interface BackupStatusSummary {
   readonly verifiedAt: number;
   /** Whether the latest backup lacks some of the data, although the user has not excluded it. */
   readonly isPartial: boolean;
+  /** Whether the leader would refuse a backup, because the service has no method. */
+  readonly lacksMethod: boolean;
   /** The lines about this service alone, for a list that shows only some services. */
   readonly notes: readonly string[];
 }

@@ -61,11 +61,11 @@ export function BackupFacts({ status: { bytes, savedAt, schedule, verifiedAt } }
   );
 }
 
-export function BackupButtons({ status: { backupId, name } }: Props) {
+export function BackupButtons({ status: { backupId, lacksMethod, name } }: Props) {
   return (
     <>
       {backupId && <ActionButton action={{ kind: "verify", name, backupId }} of={name} />}
-      <ActionButton action={{ kind: "back-up", name }} of={name} />
+      {!lacksMethod && <ActionButton action={{ kind: "back-up", name }} of={name} />}
     </>
   );
 }
