@@ -242,6 +242,17 @@ test.each([
   ]);
 });
 
+test("a failure offers its rollback even if that needs consent", async () => {
+  const compose = (more: object) =>
+    toCompose({ volumes: ["data:/data"], ...more }, { volumes: { data: {} } });
+  const world = await ProjectWorld.start();
+  await world.ctl("stack deploy shop", { files: { "compose.yaml": compose({}) } });
+  const edits = file(compose({ image: "web:2", command: crashingCommand }));
+  const [, { failure }] = JSON.parse(await inPage(world, deploy(edits)));
+  expect(failure.remedy).toContain("--accept-risk downgrade:");
+  expect(failure.wayBack).toEqual({ kind: "rollback-stack", name: stack });
+});
+
 test("a rollback to a rollback names the variables that both have left", async () => {
   const { world } = await failRelease(run(crashingCommand), "pause");
   await world.ctl("stack rollback shop");

@@ -15,7 +15,7 @@ import {
 } from "@swarmkit/spec/problems";
 import { annotateRollback, findHookTask } from "@swarmkit/spec/release-history";
 import { findHookObstacle } from "@swarmkit/spec/releases";
-import { keepAction, type Remedy } from "@swarmkit/spec/text";
+import { formatAction, type Remedy } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
 import { describeRpcError, RpcError, skipFailure } from "../../client/rpc-error.ts";
@@ -79,7 +79,9 @@ export async function explainEnd(
           : undefined,
     })).catch(skipFailure)) ?? {};
   const log = task && (await quoteLastLines(context, task));
-  const { action: wayBack } = keepAction({ remedy: error.parts.remedy, action: found?.action });
+  // The quoted command may continue with --accept-risk, for which a plan has a checkbox.
+  const wayBack =
+    found?.action && error.parts.remedy.includes(`'${formatAction(found.action)}`) && found.action;
   return new CliError(error.kind, {
     ...error.parts,
     why,
