@@ -75,8 +75,8 @@ export async function findAxeViolations(page: Page): Promise<readonly string[]> 
     await page.emulateMedia({ colorScheme });
     await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
     const runOnly = rulesByTheme[colorScheme];
-    // Preloading would fetch the style sheet, which the CSP forbids.
-    const options = { preload: false, resultTypes: ["violations"], runOnly };
+    // Preloading would fetch the style sheet, which the CSP forbids. Selectors are slow to compute, and unused.
+    const options = { preload: false, selectors: false, resultTypes: ["violations"], runOnly };
     const violations: axe.Result[] = await page.evaluate(
       `axe.run(${JSON.stringify(options)}).then((result) => result.violations)`,
     );
