@@ -23,7 +23,7 @@ export type Outcome<Value> =
 export interface ActionPlan {
   /** Such as "Scale web from 2 to 5 replicas". */
   readonly title: string;
-  /** The equivalent command line. Empty if there is none. */
+  /** The equivalent command line. Empty if no command does the same. */
   readonly command: string;
   readonly steps: readonly Step[];
   /** Whether it removes a service, or separates tasks from their data. */

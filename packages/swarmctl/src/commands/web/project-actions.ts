@@ -75,7 +75,7 @@ function identify(prepared: Prepared): string {
   );
 }
 
-/** Whoever changes one setting expects it to take effect, and no other to change with it. */
+/** A user who changes one setting expects it to take effect, and no other to change with it. */
 async function reportSurprises(
   context: CommandContext,
   action: ProjectAction,

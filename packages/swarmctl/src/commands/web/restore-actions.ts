@@ -180,7 +180,7 @@ export function explainRisks(
   };
 }
 
-/** One old copy stands for all that the restore has left. There is none if it has replaced no files. */
+/** One old copy stands for all that the restore has left. A restore that has replaced no files leaves no copy. */
 async function offerUndo(
   context: CommandContext,
   name: string,

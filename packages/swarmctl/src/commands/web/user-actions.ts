@@ -78,7 +78,7 @@ async function discardKey(context: CommandContext, name: string): Promise<void> 
 export async function createLink(context: CommandContext, name: string): Promise<Change> {
   const { grant, version } = await getUser(context, name);
   const link = await planLink(context, name);
-  const text = `whoever opens the link acts as ${name} (${describeGrant(grant)})`;
+  const text = `anyone who opens the link acts as ${name} (${describeGrant(grant)})`;
   context.report({ kind: "info", text });
   return { title: `Create a login link for ${name}`, message: "", resolved: `${version}`, ...link };
 }

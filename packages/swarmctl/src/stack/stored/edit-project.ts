@@ -121,7 +121,7 @@ export async function loadBaseFiles(
 }
 
 /**
- * The files keep their writers' limit, because whoever changes a line has not vouched for the rest. Without `stored`,
+ * The files keep their writers' limit, because a user who changes a line has not vouched for the rest. Without `stored`,
  * the result has nothing that anyone else wrote.
  */
 export function editFiles(

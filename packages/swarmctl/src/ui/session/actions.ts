@@ -42,7 +42,7 @@ export async function planAction(context: SessionContext, action: Action): Promi
           : formatShellLine(["swarmctl", ...accepting, ...change.words]),
       steps: [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()],
       isDestructive: change.isDestructive === true || losesData,
-      // Whoever applies the plan has accepted the risks that it has shown, and no others.
+      // A user who applies the plan has accepted the risks that it has shown, and no others.
       basis: [basis, ...risks].join("\n"),
     };
   } catch (error) {

@@ -169,7 +169,7 @@ export interface ProjectQueries {
     OfStack<{ readonly digest: string; readonly files: readonly DraftFile[] }>,
     Exact<Merge>
   >;
-  /** Returns the login's draft, which is empty if there is none. With `next`, replaces it and returns nothing. */
+  /** Returns the login's draft, or an empty one. With `next`, replaces it and returns nothing. */
   readonly draft: Query<OfStack<{ readonly next?: string }>, string>;
 }
 

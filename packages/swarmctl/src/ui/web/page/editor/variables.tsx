@@ -96,7 +96,7 @@ function AddVariables({ files, onAdd, onProblem }: AddProps) {
     <fieldset
       className="card-body row add-variables"
       aria-label="Add variables"
-      // Whoever goes straight to Deploy expects the line to count.
+      // A user who goes straight to Deploy expects the line to count.
       onBlur={({ currentTarget, relatedTarget }) => {
         if (text !== "" && !currentTarget.contains(relatedTarget)) add(text, false);
       }}

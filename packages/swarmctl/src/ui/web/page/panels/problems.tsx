@@ -36,7 +36,7 @@ interface Scope {
   readonly stack?: string;
 }
 
-/** Without a scope, it shows all problems. Renders nothing if there is none. */
+/** Without a scope, it shows all problems. Renders nothing if the scope has no problems. */
 export function Incidents(scope: Scope) {
   const { mirror } = useLive();
   useMirror(({ services }) => services.version);
