@@ -15,7 +15,7 @@ import {
 } from "@swarmkit/spec/problems";
 import { annotateRollback, findHookTask } from "@swarmkit/spec/release-history";
 import { findHookObstacle } from "@swarmkit/spec/releases";
-import { formatAction, type Remedy } from "@swarmkit/spec/text";
+import { type Remedy, wireTexts } from "@swarmkit/spec/text";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { readSwarm } from "../../client/load-state.ts";
 import { describeRpcError, RpcError, skipFailure } from "../../client/rpc-error.ts";
@@ -79,9 +79,8 @@ export async function explainEnd(
           : undefined,
     })).catch(skipFailure)) ?? {};
   const log = task && (await quoteLastLines(context, task));
-  // The quoted command may continue with --accept-risk, for which a plan has a checkbox.
-  const wayBack =
-    found?.action && error.parts.remedy.includes(`'${formatAction(found.action)}`) && found.action;
+  // A rollback that needs consent has no action, but a plan has a checkbox for it.
+  const wayBack = wireTexts.parseRollbacks(error.parts.remedy).length > 0 && found?.action;
   return new CliError(error.kind, {
     ...error.parts,
     why,
