@@ -10,6 +10,7 @@ import { hashWorkingTree, listChangedFiles, readChangeTimes } from "./test/chang
 import { readDurations, recordDurations, splitIntoShards } from "./test/durations.ts";
 import { canStartEngines } from "./test/engine-setup.ts";
 import { describeSuite, runWithRerun } from "./test/full-suite.ts";
+import { withJobProgress } from "./test/job-progress.ts";
 import { describeJob, type Job, listFullJobs, onEngine, usesEngine } from "./test/jobs.ts";
 import { fillCaches, installTestPackages, suggestPackages } from "./test/prepare.ts";
 import { ResultStore } from "./test/result-store.ts";
@@ -136,12 +137,13 @@ async function runPending(
   const needsEngine = canStartEngines() && jobs.some(usesEngine);
   const newest = needsEngine ? await ensureNewestEngine() : undefined;
   if (newest !== undefined) say(`The newest engine is Docker ${newest.version}.`);
-  return await runWithRerun(jobs, async (job) => {
+  const runAndStore = async (job: Job): Promise<JobResult> => {
     const result = await runJob(usesEngine(job) && newest ? onEngine(job, newest) : job);
     // Tests read their sources when they start, so a result after an edit belongs to no tree.
     if (await isTreeIntact()) store.add(result);
     return result;
-  });
+  };
+  return await withJobProgress(jobs, runAndStore, (run) => runWithRerun(jobs, run));
 }
 
 try {

@@ -5,9 +5,10 @@ import { buildPrograms } from "./build.ts";
 import { runChecks } from "./check.ts";
 import { say } from "./lib/base/run.ts";
 import { recordDurations } from "./test/durations.ts";
-import { listGateJobs } from "./test/jobs.ts";
+import { withJobProgress } from "./test/job-progress.ts";
+import { type Job, listGateJobs } from "./test/jobs.ts";
 import { fillCaches, installTestPackages, suggestPackages } from "./test/prepare.ts";
-import { runJobs } from "./test/run-jobs.ts";
+import { type JobResult, runJob, runJobs } from "./test/run-jobs.ts";
 import { staticChecks } from "./test/static-checks.ts";
 import { summarize } from "./test/summary.ts";
 
@@ -22,18 +23,31 @@ Runs the gate: the static checks, the quick tests, and every capability once on 
 const mayInstall = process.argv.includes("--install");
 const vitestArguments = process.argv.slice(2).filter((argument) => argument !== "--install");
 
-async function runGate(): Promise<boolean> {
-  const jobs = listGateJobs();
+async function runStages(jobs: readonly Job[], run: typeof runJob): Promise<readonly JobResult[]> {
   // Some quick tests need the packages too, and are skipped without them.
   await Promise.all([buildPrograms(), mayInstall && installTestPackages()]);
   const [caches, quick] = await Promise.all([
     fillCaches(),
-    runJobs(jobs.filter(({ stage }) => stage === "quick")),
+    runJobs(
+      jobs.filter(({ stage }) => stage === "quick"),
+      run,
+    ),
   ]);
   const results = [caches, ...quick];
   if (results.every(({ hasPassed }) => hasPassed)) {
-    results.push(...(await runJobs(jobs.filter(({ stage }) => stage !== "quick"))));
+    results.push(
+      ...(await runJobs(
+        jobs.filter(({ stage }) => stage !== "quick"),
+        run,
+      )),
+    );
   } else say("The swarm tests did not run, because a quick job failed.");
+  return results;
+}
+
+async function runGate(): Promise<boolean> {
+  const jobs = listGateJobs();
+  const results = await withJobProgress(jobs, runJob, (run) => runStages(jobs, run));
   recordDurations(results);
   suggestPackages("npm test");
   say(summarize(results));

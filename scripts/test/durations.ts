@@ -1,6 +1,6 @@
 // The recorded duration of each job. It orders and shards the jobs, and a tidy test holds each tier to its budget.
 import { readFileSync, writeFileSync } from "node:fs";
-import { type Job, listFullJobs, listGateJobs, type Stage, swarmsPerCore } from "./jobs.ts";
+import { countSwarmsPerCore, type Job, listFullJobs, listGateJobs, type Stage } from "./jobs.ts";
 import type { JobResult } from "./run-jobs.ts";
 
 export interface Duration {
@@ -47,7 +47,7 @@ export function estimateSeconds(job: Job, durations: Durations): number {
   return seconds * Math.max(1, countLines(job.file) / lines);
 }
 
-/** How long the full suite's runner takes for these jobs on two cores. */
+/** How long the runner takes for these jobs on two cores. */
 export function estimateRunSeconds(jobs: readonly Job[], durations: Durations): number {
   const cores = 2;
   const span = (lanes: number, ...stages: readonly Stage[]): number => {
@@ -57,7 +57,7 @@ export function estimateRunSeconds(jobs: readonly Job[], durations: Durations): 
     return Math.max(all.reduce((sum, seconds) => sum + seconds, 0) / lanes, ...all);
   };
   const last = Math.max(span(1, "exclusive"), span(cores, "exclusive", "simulation"));
-  return span(cores, "quick") + span(cores * swarmsPerCore, "swarm") + last;
+  return span(cores, "quick") + span(cores * countSwarmsPerCore(jobs), "swarm") + last;
 }
 
 /** A slow job that starts last would leave the other cores idle. */

@@ -36,7 +36,9 @@ export interface Job {
 }
 
 /** Outside the gate, many swarm tests wait for failure detection or for a schedule, and leave their core idle. */
-export const swarmsPerCore = 1.5;
+export function countSwarmsPerCore(jobs: readonly Job[]): number {
+  return jobs.some(({ isOfGate }) => isOfGate) ? 1 : 1.5;
+}
 
 const seedJobCount = 4;
 const seedsPerJob = 250;

@@ -8,7 +8,7 @@ import { type Skip, skipLogVariable } from "../lib/base/skip.ts";
 import { findEngine } from "../lib/engine/engine-api.ts";
 import { readDurations, sortSlowestFirst } from "./durations.ts";
 import { canStartEngines } from "./engine-setup.ts";
-import { describeJob, type Job, type Stage, swarmsPerCore } from "./jobs.ts";
+import { countSwarmsPerCore, describeJob, type Job, type Stage } from "./jobs.ts";
 
 export interface JobResult {
   readonly job: Job;
@@ -78,6 +78,5 @@ export async function runJobs(
 async function countSwarmLanes(jobs: readonly Job[]): Promise<number> {
   // The agents of two swarms on one engine would remove each other's orphaned containers.
   if (!canStartEngines() && (await findEngine()).ok) return 1;
-  const perCore = jobs.some(({ isOfGate }) => isOfGate) ? 1 : swarmsPerCore;
-  return Math.floor(perCore * availableParallelism());
+  return Math.floor(countSwarmsPerCore(jobs) * availableParallelism());
 }

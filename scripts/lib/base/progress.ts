@@ -1,12 +1,11 @@
 // Progress lines on stderr for commands that run for minutes.
 import { say } from "./run.ts";
 
-const intervalMs = 10_000;
-
-/** Runs `work`, and prints `describe()` with the elapsed time every ten seconds until it finishes. */
+/** Runs `work`, and prints `describe()` with the elapsed time at each interval until it finishes. */
 export async function withProgress<Result>(
   describe: () => string,
   work: () => Promise<Result>,
+  intervalMs = 10_000,
 ): Promise<Result> {
   const startMs = performance.now();
   const timer = setInterval(() => {
