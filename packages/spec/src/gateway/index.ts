@@ -1,12 +1,17 @@
 // The gateway: HTTPS by host name.
 export { parseAddressRange } from "../policies/address-ranges.ts";
+export type { ResponseHeader } from "../policies/route-values.ts";
 export {
   formatRoute,
+  isExtendedRoute,
+  isWildcardHost,
   listRouteOptions,
   parseHostName,
   parseRoute,
+  parseRouteHost,
   type Route,
   routeKey,
+  wildcardOf,
 } from "../policies/routes-type.ts";
 export { routesPolicy } from "../policies/service-policies.ts";
 export {

@@ -1,12 +1,21 @@
-// The routes of a service, in the syntax of `--route`. The accepted characters have no meaning in the proxy's
-// configuration language, so a route can never become anything but a host and a path.
+// The routes of a service, in the syntax of `--route`. The characters of hosts and paths have no meaning in the
+// proxy's rules, so a route can never become anything but a host and a path.
 import { accept, type Parsed, parseEach, refuse } from "../parse/parsed.ts";
 import { parseAddressRange } from "./address-ranges.ts";
 import type { PolicyType } from "./policy.ts";
+import {
+  formatBodyLimit,
+  formatHeader,
+  parseBodyLimit,
+  parseHeaderName,
+  parseHeaders,
+  type ResponseHeader,
+  splitOutsideQuotes,
+} from "./route-values.ts";
 import { listType } from "./types.ts";
 
 export interface Route {
-  /** Lowercase ASCII. An internationalized name is in Punycode. */
+  /** Lowercase ASCII. An internationalized name is in Punycode. A leading `*.` stands for one label. */
   readonly host: string;
   /** A prefix of whole segments, such as `/api`. Empty for the whole host. */
   readonly path: string;
@@ -18,21 +27,36 @@ export interface Route {
   readonly auth?: string;
   /** The host name to which requests are redirected. */
   readonly redirect?: string;
+  /** `HOST[/PATH]`. The service whose route has this address decides whether a request is admitted. */
+  readonly forwardAuth?: string;
+  /** The headers that the authenticator may set, in addition to the common identity headers. */
+  readonly authHeaders?: readonly string[];
+  /** Whether `path` is removed from the request. */
+  readonly stripPath?: true;
+  readonly headers?: readonly ResponseHeader[];
+  /** The size limit of a request's body, in bytes. */
+  readonly bodyLimit?: number;
 }
+
+type Options = Omit<Route, "host" | "path" | "port">;
 
 const hostLengthMax = 253;
 const pathLengthMax = 255;
 const hostLabel = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const pathSegment = /^[\w.~@+=-]+$/;
 const example = "use HOST[/PATH]:PORT, such as shop.example.com/api:8080";
+const option =
+  /^(?:(?:allow|auth|redirect|forward-auth|auth-header|header|body-limit)=.|strip-path$)/;
+/** Each name is part of a pattern that the proxy matches against every request header. */
+const authHeadersMax = 32;
 
 /**
  * The options are part of the route's text. A release that does not know them therefore rejects the route, instead of
  * serving it to everyone.
  */
 export function parseRoute(text: string): Parsed<Route> {
-  const [target = "", ...words] = text.trim().split(/\s+/);
-  if (text.includes("://")) return refuse("a route has no scheme", example);
+  const [target = "", ...words] = splitOutsideQuotes(text, /\s/);
+  if (target.includes("://")) return refuse("a route has no scheme", example);
   if (parseAddressRange(target).ok)
     return refuse("the host is an IP address", "use a DNS name, and repeat allow= for each range");
   const options = parseOptions(words);
@@ -47,17 +71,21 @@ export function parseRoute(text: string): Parsed<Route> {
   const port = Number(portText ?? 0);
   if (redirect === undefined && (port < 1 || port > 65_535))
     return refuse("the port is out of range", "use 1 to 65535");
-  const host = parseHostName(hostText);
+  const host = parseRouteHost(hostText);
   if (!host.ok) return host;
   if (host.value === redirect) return refuse("it redirects to itself", "name another host");
   const path = parsePath(pathText);
-  return path.ok ? accept({ host: host.value, path: path.value, port, ...options.value }) : path;
+  if (!path.ok) return path;
+  if (options.value.stripPath && path.value === "")
+    return refuse("strip-path needs a path", "use HOST/PATH:PORT, or remove strip-path");
+  return accept({ host: host.value, path: path.value, port, ...options.value });
 }
 
-function parseOptions(words: readonly string[]): Parsed<Omit<Route, "host" | "path" | "port">> {
-  const unknown = words.find((word) => !/^(allow|auth|redirect)=./.test(word));
+function parseOptions(words: readonly string[]): Parsed<Options> {
+  const unknown = words.find((word) => !option.test(word));
   if (unknown !== undefined) {
-    const remedy = "use allow=RANGE, auth=SECRET or redirect=HOST, and commas between routes";
+    const remedy =
+      'use allow=RANGE, auth=SECRET, forward-auth=HOST[/PATH], auth-header=NAME, header=NAME:"VALUE", body-limit=SIZE, strip-path or redirect=HOST, and commas between routes';
     return refuse(`${JSON.stringify(unknown)} is not an option`, remedy);
   }
   const valuesOf = (name: string): readonly string[] =>
@@ -69,12 +97,66 @@ function parseOptions(words: readonly string[]): Parsed<Omit<Route, "host" | "pa
   const [auth, ...more] = valuesOf("auth");
   if (more.length > 0 || !/^[\w.-]{0,255}$/.test(auth ?? ""))
     return refuse("auth does not name one secret", "use auth=SECRET");
-  const [allow, [redirect]] = [[...new Set(ranges.value)].sort(), redirects.value];
+  const repeated = ["forward-auth", "body-limit"].find((name) => valuesOf(name).length > 1);
+  if (repeated !== undefined) return refuse(`${repeated} is repeated`, "keep one of them");
+  const guard = parseForwardAuth(valuesOf("forward-auth")[0], valuesOf("auth-header"));
+  if (!guard.ok) return guard;
+  const headers = parseHeaders(valuesOf("header"));
+  if (!headers.ok) return headers;
+  const limits = parseEach(valuesOf("body-limit"), parseBodyLimit);
+  if (!limits.ok) return limits;
+  const allow = [...new Set(ranges.value)].sort();
+  const [[redirect], [bodyLimit]] = [redirects.value, limits.value];
   return accept({
     ...(allow.length > 0 && { allow }),
     ...(auth !== undefined && { auth }),
     ...(redirect !== undefined && { redirect }),
+    ...guard.value,
+    ...(words.includes("strip-path") && { stripPath: true }),
+    ...(headers.value.length > 0 && { headers: headers.value }),
+    ...(bodyLimit !== undefined && { bodyLimit }),
   });
+}
+
+function parseForwardAuth(text: string | undefined, names: readonly string[]): Parsed<Options> {
+  const remedy = "use forward-auth=HOST[/PATH], with the host of the authenticator's route";
+  if (text === undefined)
+    return names.length === 0 ? accept({}) : refuse("auth-header needs forward-auth", remedy);
+  if (/[:*?]/.test(text))
+    return refuse("forward-auth has a scheme, a port, a query or a wildcard", remedy);
+  const [, hostText = "", pathText = ""] = /^([^/]*)(.*)$/s.exec(text) ?? [];
+  const [host, path] = [parseHostName(hostText), parsePath(pathText)];
+  if (!host.ok) return refuse(`forward-auth is invalid: ${host.why}`, host.remedy);
+  if (!path.ok) return refuse(`forward-auth is invalid: ${path.why}`, path.remedy);
+  const headers = parseEach(names, parseHeaderName);
+  if (!headers.ok) return headers;
+  const authHeaders = [...new Set(headers.value)].sort();
+  if (authHeaders.length > authHeadersMax)
+    return refuse("auth-header is repeated too often", `name at most ${authHeadersMax} headers`);
+  const forwardAuth = host.value + path.value;
+  return accept({ forwardAuth, ...(authHeaders.length > 0 && { authHeaders }) });
+}
+
+/** Accepts a host name, or a wildcard as in a certificate. */
+export function parseRouteHost(text: string): Parsed<string> {
+  if (!text.includes("*")) return parseHostName(text);
+  const remedy = "use *.DOMAIN, such as *.example.com";
+  if (!/^\*\.[^*]*$/.test(text)) return refuse("the wildcard is not the whole first label", remedy);
+  // A letter takes the wildcard's place, so that the length limit includes it.
+  const host = parseHostName(`x${text.slice(1)}`);
+  if (!host.ok) return host;
+  if (host.value.split(".").length < 3)
+    return refuse("the wildcard covers a top-level domain", remedy);
+  return accept(wildcardOf(host.value));
+}
+
+export function isWildcardHost(host: string): boolean {
+  return host.startsWith("*.");
+}
+
+/** Returns the only wildcard that can serve a host name. */
+export function wildcardOf(host: string): string {
+  return host.replace(/^[^.]*/, "*");
 }
 
 export function parseHostName(text: string): Parsed<string> {
@@ -112,15 +194,35 @@ export function formatRoute(route: Route): string {
 }
 
 /** Empty values, as in the API's messages, count as absent. */
-export function listRouteOptions({ allow = [], auth, redirect }: Route): readonly string[] {
+export function listRouteOptions(route: Route): readonly string[] {
+  const { allow = [], auth, redirect } = route;
   return [
     ...allow.map((range) => `allow=${range}`),
     ...(auth ? [`auth=${auth}`] : []),
     ...(redirect ? [`redirect=${redirect}`] : []),
+    ...listExtendedOptions(route),
   ];
 }
 
-const routeList = listType("host[/path]:port", parseRoute, formatRoute);
+function listExtendedOptions(route: Route): readonly string[] {
+  const { authHeaders = [], bodyLimit, forwardAuth, headers = [], stripPath } = route;
+  return [
+    ...(forwardAuth ? [`forward-auth=${forwardAuth}`] : []),
+    ...authHeaders.map((name) => `auth-header=${name}`),
+    ...(stripPath ? ["strip-path"] : []),
+    ...headers.map((header) => `header=${formatHeader(header)}`),
+    ...(bodyLimit ? [`body-limit=${formatBodyLimit(bodyLimit)}`] : []),
+  ];
+}
+
+/** Whether the route needs the feature `extended-routes`. */
+export function isExtendedRoute(route: Route): boolean {
+  return isWildcardHost(route.host) || listExtendedOptions(route).length > 0;
+}
+
+const routeList = listType("host[/path]:port", parseRoute, formatRoute, (text) =>
+  splitOutsideQuotes(text, /,/),
+);
 
 export const routesType: PolicyType<readonly Route[]> = {
   ...routeList,

@@ -75,13 +75,14 @@ export function listType<T>(
   placeholder: string,
   parse: (text: string) => Parsed<T>,
   format: (item: T) => string,
+  split: (text: string) => readonly string[] = (text) => text.split(","),
 ): PolicyType<readonly T[]> {
   return {
     placeholder,
     isList: true,
     parse: (text) => {
       const items: T[] = [];
-      for (const word of text.split(",").filter((part) => part.trim() !== "")) {
+      for (const word of split(text).filter((part) => part.trim() !== "")) {
         const item = parse(word.trim());
         if (!item.ok) return item;
         items.push(item.value);

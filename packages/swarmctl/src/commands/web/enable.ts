@@ -81,7 +81,7 @@ export const webEnable: AnyCommand = defineCommand<Flags>({
 
 function parseHost(text: string): Parsed<Route> {
   const [host = "", ...options] = text.trim().split(/\s+/);
-  if (/[/:]/.test(host) || options.some((option) => !option.startsWith("allow=")))
+  if (/[/:*]/.test(host) || options.some((option) => !option.startsWith("allow=")))
     return refuse("the web UI needs a whole host", "use a name such as ops.example.com");
   return parseRoute([`${host}:${webPort}`, ...options].join(" "));
 }
