@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
+import { makeExecutable } from "../packages/swarmctl/src/local/executable.ts";
 import { packTar, type TarEntry } from "../packages/swarmctl/src/local/tar.ts";
 import { buildPrograms } from "./build.ts";
 import { describeError, runOrThrow, say } from "./lib/base/run.ts";
@@ -11,7 +12,6 @@ import { type BundledPackage, findBundledPackages } from "./release/bundled-pack
 import { compress } from "./release/compress.ts";
 import { makeContainerImage } from "./release/container-image.ts";
 import { makeDebianPackage } from "./release/debian-package.ts";
-import { makeExecutable } from "./release/executable.ts";
 import { readHostFiles } from "./release/host-files.ts";
 import { type Architecture, architectures } from "./release/install-tree.ts";
 import { buildLibrary, libraries } from "./release/libraries.ts";

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
+import { makeExecutable } from "../../packages/swarmctl/src/local/executable.ts";
 import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
 import {
   FakeIssuer,
@@ -22,7 +23,6 @@ import {
 } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { toSwarmctlCommand } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeExecutable } from "../../scripts/release/executable.ts";
 import {
   findBlock,
   listGithubSteps,

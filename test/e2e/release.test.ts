@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { makeExecutable } from "../../packages/swarmctl/src/local/executable.ts";
 import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
@@ -19,7 +20,6 @@ import { SwarmApi } from "../../scripts/lib/swarm/swarm-api.ts";
 import { flagsIn, makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { compress } from "../../scripts/release/compress.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
-import { makeExecutable } from "../../scripts/release/executable.ts";
 import type { TreeFile } from "../../scripts/release/install-tree.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { makeProgramPackage } from "../../scripts/release/npm-package.ts";
