@@ -1,7 +1,6 @@
 // Writes all release artifacts to dist/. The output is reproducible for a given commit.
-import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { makeExecutable } from "../packages/swarmctl/src/local/executable.ts";
 import { packTar, type TarEntry } from "../packages/swarmctl/src/local/tar.ts";
@@ -11,20 +10,35 @@ import { makeBillOfMaterials } from "./release/bill-of-materials.ts";
 import { type BundledPackage, findBundledPackages } from "./release/bundled-packages.ts";
 import { compress } from "./release/compress.ts";
 import { makeContainerImage } from "./release/container-image.ts";
-import { makeDebianPackage } from "./release/debian-package.ts";
+import { describePackage, makeDebianPackage } from "./release/debian-package.ts";
 import { readHostFiles } from "./release/host-files.ts";
-import { type Architecture, architectures } from "./release/install-tree.ts";
+import {
+  type Architecture,
+  architectures,
+  type TreeFile,
+  withFiles,
+} from "./release/install-tree.ts";
 import { buildLibrary, libraries } from "./release/libraries.ts";
 import { type Manifest, readManifest } from "./release/manifest.ts";
 import { makeProgramPackage, makeWindowsPackage, packForNpm } from "./release/npm-package.ts";
 import { ownArchitecture } from "./release/pinned-node.ts";
+import {
+  type AptEntry,
+  loadPublication,
+  makeOriginFiles,
+  publish,
+  sumFiles,
+  sumsName,
+} from "./release/publication.ts";
 import { readPrograms, readTree } from "./release/read-tree.ts";
 import { writeTree } from "./release/write-tree.ts";
 
-const usage = `Usage: pnpm package [--arch ARCHITECTURE]... [--only KIND]... [--output DIRECTORY]
+const usage = `Usage: pnpm package [--arch ARCHITECTURE]... [--only KIND]... [--output DIRECTORY] [--url URL --signing-key KEY]
 
 Kinds: archive, deb, executable, image, npm, libraries. By default, all kinds are built for amd64 and arm64.
 The image is built only for this machine's architecture.
+With --url and --signing-key, the directory is a signed release to serve at URL, with install.sh and an apt repository.
+KEY is a secret key in your GnuPG home directory.
 "pnpm release" takes the same options, and first verifies that the full test suite has passed on this tree.
 `;
 
@@ -37,6 +51,7 @@ interface Order {
   readonly kinds: readonly Kind[];
   readonly architectures: readonly Architecture[];
   readonly output: string;
+  readonly signing: { readonly url: string; readonly key: string } | undefined;
 }
 
 /** The inputs shared by all release artifacts. */
@@ -44,12 +59,17 @@ interface Source {
   readonly manifest: Manifest;
   readonly bundled: readonly BundledPackage[];
   readonly timeSeconds: number;
+  /** The address and key of a published release. */
+  readonly origin: readonly TreeFile[];
 }
 
 async function release(order: Order): Promise<void> {
+  const publication =
+    order.signing && (await loadPublication(order.signing.url, order.signing.key));
+  const origin = publication === undefined ? [] : makeOriginFiles(publication);
   const timeSeconds = await findTime();
   const bundled = findBundledPackages(await buildPrograms());
-  const source = { manifest: readManifest(), bundled, timeSeconds };
+  const source = { manifest: readManifest(), bundled, timeSeconds, origin };
   mkdirSync(order.output, { recursive: true });
   const files: string[] = [];
   const write = (name: string, data: Uint8Array | string, mode = 0o644): void => {
@@ -57,8 +77,9 @@ async function release(order: Order): Promise<void> {
     files.push(name);
     console.log(`${join(order.output, name)} (${(data.length / 1e6).toFixed(1)} MB)`);
   };
+  const debs: AptEntry[] = [];
   for (const architecture of order.architectures) {
-    await releaseFor(architecture, order, source, write);
+    debs.push(...(await releaseFor(architecture, order, source, write)));
   }
   const { version } = source.manifest;
   const architecture = ownArchitecture();
@@ -67,8 +88,8 @@ async function release(order: Order): Promise<void> {
     write(`swarmkit-${version}-image-${architecture}.tar.gz`, image);
   }
   if (order.kinds.includes("npm")) {
-    const programs = readPrograms(bundled);
-    const hostFiles = await readHostFiles(bundled, timeSeconds);
+    const programs = [...readPrograms(bundled), ...origin];
+    const hostFiles = await readHostFiles(bundled, timeSeconds, origin);
     const files = makeProgramPackage([...programs, ...hostFiles], source.manifest);
     write(`swarmkit-${version}.tgz`, await packForNpm(files, timeSeconds));
     const windows = makeWindowsPackage(programs, source.manifest);
@@ -79,18 +100,20 @@ async function release(order: Order): Promise<void> {
     write(`swarmkit-${name}-${version}.tgz`, await packForNpm(files, timeSeconds));
   }
   write(`swarmkit-${version}.cdx.json`, makeBillOfMaterials(source.manifest, bundled, timeSeconds));
-  write("SHA256SUMS", sumFiles(order.output, files));
+  if (publication === undefined) return write(sumsName, sumFiles(order.output, files));
+  await publish(order.output, { names: files, debs }, publication, timeSeconds);
+  console.log(`Serve ${order.output} at ${publication.url}/`);
 }
 
-/** Writes the install tree for one architecture, and the packages that contain it. */
+/** Writes the install tree for one architecture, and the packages that contain it. Returns the Debian packages. */
 async function releaseFor(
   architecture: Architecture,
   { kinds, output }: Order,
-  { manifest: { version }, bundled, timeSeconds }: Source,
+  { manifest: { version }, bundled, timeSeconds, origin }: Source,
   write: (name: string, data: Uint8Array, mode?: number) => void,
-): Promise<void> {
-  if (!hostKinds.some((kind) => kinds.includes(kind))) return;
-  const tree = await readTree(architecture, bundled);
+): Promise<readonly AptEntry[]> {
+  if (!hostKinds.some((kind) => kinds.includes(kind))) return [];
+  const tree = withFiles(await readTree(architecture, bundled), origin);
   const name = `swarmkit-${version}-linux-${architecture}`;
   rmSync(join(output, name), { recursive: true, force: true });
   writeTree(join(output, name), tree);
@@ -99,25 +122,19 @@ async function releaseFor(
   const archive = await compress(packTar(entries, timeSeconds));
   if (kinds.includes("archive")) write(`${name}.tar.gz`, archive);
   if (kinds.includes("executable")) write(`${name}.run`, makeExecutable(archive), 0o755);
-  if (kinds.includes("deb")) {
-    const content = { version, architecture, tree, timeSeconds };
-    write(`swarmkit_${version}_${architecture}.deb`, await makeDebianPackage(content));
-  }
+  if (!kinds.includes("deb")) return [];
+  const content = { version, architecture, tree, timeSeconds };
+  const deb = `swarmkit_${version}_${architecture}.deb`;
+  write(deb, await makeDebianPackage(content));
+  return [{ name: deb, control: describePackage(content) }];
 }
 
 /** Returns the commit time, which is used as the modification time of all files. */
 async function findTime(): Promise<number> {
+  // A source archive from "git archive" gives its files the commit time.
+  if (!existsSync(".git")) return Math.floor(statSync("package.json").mtimeMs / 1000);
   const { stdout } = await runOrThrow("git", ["log", "-1", "--format=%ct"]);
   return Number(stdout);
-}
-
-/** Returns checksums in the `sha256sum` format. */
-function sumFiles(dir: string, names: readonly string[]): string {
-  const lines = names.toSorted().map((name) => {
-    const digest = createHash("sha256").update(readFileSync(join(dir, name)));
-    return `${digest.digest("hex")}  ${basename(name)}\n`;
-  });
-  return lines.join("");
 }
 
 function readOrder(): Order | undefined {
@@ -126,14 +143,21 @@ function readOrder(): Order | undefined {
       arch: { type: "string", multiple: true, default: Object.keys(architectures) },
       only: { type: "string", multiple: true, default: [...kinds] },
       output: { type: "string", default: "dist" },
+      url: { type: "string" },
+      "signing-key": { type: "string" },
       help: { type: "boolean", default: false },
     },
   });
   if (values.help) return undefined;
+  const { url, "signing-key": key } = values;
+  if ((url === undefined) !== (key === undefined)) {
+    throw new Error("a release needs both --url and --signing-key; pass both, or neither");
+  }
   return {
     architectures: choose("--arch", values.arch, Object.keys(architectures) as Architecture[]),
     kinds: choose("--only", values.only, kinds),
     output: values.output,
+    signing: url === undefined || key === undefined ? undefined : { url, key },
   };
 }
 

@@ -6,21 +6,28 @@ import {
 } from "../../packages/swarmctl/src/hosts/execute/assemble-package.ts";
 import { nodePath } from "../../packages/swarmctl/src/hosts/up/release-files.ts";
 import type { BundledPackage } from "./bundled-packages.ts";
-import { type Architecture, architectures, type TreeFile, textFile } from "./install-tree.ts";
+import {
+  type Architecture,
+  architectures,
+  type TreeFile,
+  textFile,
+  withFiles,
+} from "./install-tree.ts";
 import { readManifest } from "./manifest.ts";
 import { findNode, nodePackage, ownArchitecture } from "./pinned-node.ts";
 import { readPrograms, readTree } from "./read-tree.ts";
 
-/** Returns the host manifest, and the files of the install tree other than Node and those of `readPrograms`. */
+/** Returns the host manifest, and the files of the install tree other than Node and those of `readPrograms` and `origin`. */
 export async function readHostFiles(
   bundled: readonly BundledPackage[],
   timeSeconds: number,
+  origin: readonly TreeFile[] = [],
 ): Promise<readonly TreeFile[]> {
-  const programs = readPrograms(bundled);
+  const programs = [...readPrograms(bundled), ...origin];
   const isShared = ({ path, data }: TreeFile): boolean =>
     programs.some((file) => file.path === path && Buffer.compare(file.data, data) === 0);
   // Only Node differs between architectures.
-  const tree = (await readTree(ownArchitecture(), bundled))
+  const tree = withFiles(await readTree(ownArchitecture(), bundled), origin)
     .filter(({ path }) => path !== nodePath)
     .map((file) => ({ ...file, source: isShared(file) ? file.path : `host/${file.path}` }));
   const manifest: HostManifest = {

@@ -30,7 +30,15 @@ export function textFile(path: string, text: string, mode = 0o644): TreeFile {
 /** Returns the complete tree, sorted by path: the given files, a launcher for each program, and the file list. */
 export function makeInstallTree(files: readonly TreeFile[]): readonly TreeFile[] {
   const launchers = programNames.map((name) => textFile(`bin/${name}`, makeLauncher(name), 0o755));
-  const listed = [...files, ...launchers, textFile(listPath, "")].sort(byPath);
+  return withFiles([...launchers, textFile(listPath, "")], files);
+}
+
+/** Adds files to a tree and to its file list. */
+export function withFiles(
+  tree: readonly TreeFile[],
+  files: readonly TreeFile[],
+): readonly TreeFile[] {
+  const listed = [...tree, ...files].sort(byPath);
   const list = listed.map(({ path }) => `${path}\n`).join("");
   return listed.map((file) => (file.path === listPath ? textFile(listPath, list) : file));
 }
