@@ -127,6 +127,7 @@ const cases = {
     ),
   },
   "arbitrary-engine": { steps: [create("--bind /var/run/docker.sock:/var/run/docker.sock")] },
+  "ignored-labels": { steps: [deploy({ a: { ...kept, labels: ["traefik.enable=true"] } })] },
   "path-below-loan": {
     steps: [
       (tx) => putRecord(tx, claimRecords, claimKey(loan), loan),

@@ -171,7 +171,7 @@ test.each([
   ["remove one of the two", "«deploy: {restart_policy: {}}|»"],
   ["already open there; remove it", "network_mode: host, «ports: [80]|»"],
   ["nothing can reach their ports; remove it", "network_mode: none, «ports: [80]|»"],
-  ["move the labels", "«|deploy: {»labels: [traefik.enable=true]«|}»"],
+  ["move the labels", "«|deploy: {»labels: [caddy=a.test]«|}»"],
   ["remove the variant", "platform: linux/arm«/v7|»"],
   [
     "per_replica: true",

@@ -1,34 +1,8 @@
 // Deploys Compose files with routes against a real leader.
 import { describe, expect, test } from "vitest";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { aNode, aService } from "../../../packages/swarmd/src/testing/builders.ts";
-import { Swarm } from "./user-swarm.ts";
-
-class GatewaySwarm extends Swarm {
-  static async start() {
-    const swarm = new GatewaySwarm(1, [{ id: "node-1" }]);
-    await swarm.ctl("network create --driver overlay swarmkit-gateway");
-    const annotations = { name: "swarmkit-gateway", labels: { "swarmkit.ts.gateway": "true" } };
-    const gateway = aService({ id: "gateway", spec: { annotations, replicated: { replicas: 0 } } });
-    swarm.swarm.write((tx) => succeed(tx.create("service", gateway)));
-    swarm.advance(1000);
-    return swarm;
-  }
-
-  extendHandlers(handlers) {
-    return { ...handlers, GetGateway: () => ({}) };
-  }
-
-  deployRoutes(routes, users = `ann:$2y$05$${"a".repeat(53)}\n`) {
-    const services = Object.entries(routes).map(([name, text]) => [
-      name,
-      { image: "app:1", secrets: ["staff"], deploy: { labels: { "swarmkit.ts.routes": text } } },
-    ]);
-    const file = { services: Object.fromEntries(services), secrets: { staff: { file: "users" } } };
-    const files = { "compose.yaml": JSON.stringify(file), users };
-    return this.run({ line: "stack deploy --resolve-image never shop", files });
-  }
-}
+import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
+import { GatewaySwarm } from "./gateway-swarm.ts";
 
 test("the users of a route can come from a file, and change with it", async () => {
   const swarm = await GatewaySwarm.start();

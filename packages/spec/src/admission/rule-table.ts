@@ -68,6 +68,7 @@ import {
   findRevertedVariable,
 } from "./stale-rules.ts";
 import { findDroppedByPlan, findLeftByPlan, type PlannedService } from "./task-rules.ts";
+import { findIgnoredLabels } from "./traefik-rules.ts";
 import {
   findDoubledSidecars,
   findRenamedService,
@@ -350,6 +351,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     summary: "A proxy on a node that is down may still serve the earlier routes",
     service: findStaleProxies,
     removedService: findProxiesLeft,
+  },
+  "ignored-labels": {
+    summary: "A service has Traefik's labels, which no Traefik reads",
+    key: "labels",
+    service: findIgnoredLabels,
   },
   "limited-fencing": {
     summary: "A service with --stop-after cannot fail over, or has an unfenced task on a lost node",

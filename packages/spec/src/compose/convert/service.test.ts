@@ -79,8 +79,8 @@ describe("warnings", () => {
         "nodes do not report their CPU variant, so v7 is ignored",
     ],
     [
-      "labels: {a: b, traefik.enable: 'true'}",
-      "warning: compose.yaml:4:20: services.web.labels has traefik.enable: " +
+      "labels: {a: b, caddy: a.test}",
+      "warning: compose.yaml:4:20: services.web.labels has caddy: " +
         "these labels are set on containers, but reverse proxies in a swarm read service labels",
     ],
   ])("%s", (lines, message) => {
@@ -89,7 +89,7 @@ describe("warnings", () => {
   });
 
   test("none for container labels that are also service labels", () => {
-    const lines = "labels: [traefik.enable=true]\ndeploy: {labels: [traefik.enable=true]}";
+    const lines = "labels: [caddy=a.test]\ndeploy: {labels: [caddy=a.test]}";
     expect(convertService(lines).messages).toEqual([]);
   });
 

@@ -169,9 +169,9 @@ function findRefreshPeriod({
   );
 }
 
-/** In a swarm, reverse proxies that discover services by label read service labels, not container labels. */
+/** In a swarm, Caddy reads service labels, not container labels. Traefik's labels have an admission rule. */
 function checkLabels({ labels = new Map(), deploy }: ComposeService, report: ServiceReport): void {
-  const isProxys = (label: string): boolean => /^(?:traefik|caddy)(?:\.|$|_)/.test(label);
+  const isProxys = (label: string): boolean => /^caddy(?:\.|$|_)/.test(label);
   const own = [...labels.keys()].find(isProxys);
   if (own === undefined || [...(deploy?.labels?.keys() ?? [])].some(isProxys)) return;
   const why =
