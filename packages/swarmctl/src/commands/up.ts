@@ -14,6 +14,7 @@ import { HostRunner } from "../hosts/execute/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
 import { checkRestoredNetworks } from "../hosts/execute/network-checks.ts";
 import { findNextStep } from "../hosts/execute/next-step.ts";
+import { confirmPreparation, prepareHosts } from "../hosts/execute/prepare-hosts.ts";
 import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
 import { Progress } from "../hosts/execute/progress.ts";
 import { loadKit, recoverSwarm } from "../hosts/execute/recover-swarm.ts";
@@ -43,6 +44,7 @@ interface Flags extends RecoveryFlags, InventoryFlag {
   readonly restore: string;
   readonly defaults: Defaults;
   readonly stickyVolumes: boolean;
+  readonly prepareHosts: boolean;
   readonly upgrade: boolean;
   readonly dryRun: boolean;
 }
@@ -116,6 +118,10 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       kind: "switch",
       summary: "with docker defaults, keep tasks on the node that has their volumes",
     },
+    prepareHosts: {
+      kind: "switch",
+      summary: "install Docker and tools where missing, and add ufw rules, without asking",
+    },
     upgrade: {
       kind: "switch",
       summary: "upgrade hosts that run another release, workers first, leader last",
@@ -145,6 +151,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       upgrades: flags.upgrade === true,
       ignoresContext: flags.newSwarm === true || kit !== undefined,
       kit,
+      prepares: flags.prepareHosts,
     });
     const { plan, releases } = prepared;
     if (flags.local === true) refuseImplicitJoin(plan);
@@ -172,7 +179,9 @@ async function carryOut(
 ): Promise<void> {
   const { plan, releases, swarm } = prepared;
   context.tell(formatSettingChanges(plan));
+  await confirmPreparation(context, plan, flags.prepareHosts === true);
   const choice = await chooseDefaults(context, prepared, flags, true);
+  await prepareHosts(context, runner, prepared);
   const isChosen = choice.defaults !== undefined || choice.stickyVolumes !== undefined;
   const configure = (nodes: readonly Node[]) => applyDefaults(context, { nodes, swarm }, choice);
   const run = new UpRun(runner, { ...prepared, configure: isChosen ? configure : undefined });

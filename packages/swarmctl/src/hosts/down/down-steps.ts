@@ -6,6 +6,7 @@ import { factMark } from "../facts/facts-script.ts";
 import { toKind } from "../facts/installation.ts";
 import { findSwarmdFunction } from "../facts/installation-script.ts";
 import { removeExemptionScript } from "../up/host-files.ts";
+import { removeRulesScript } from "../up/preparation-steps.ts";
 import { beginScript, dpkgFunction, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
@@ -111,7 +112,7 @@ if [ -e "$directory/certificates/swarm-node.crt" ]; then
 fi
 systemctl disable --now swarmd.service >&2 2>/dev/null || true
 rm -f "$directory/worker/executor"
-${reportContainersScript}${keepsPrograms ? stopStandbyScript : uninstallScript}{ umount /run/swarmkit-files && rmdir /run/swarmkit-files; } 2>/dev/null || true
+${removeRulesScript}${reportContainersScript}${keepsPrograms ? stopStandbyScript : uninstallScript}{ umount /run/swarmkit-files && rmdir /run/swarmkit-files; } 2>/dev/null || true
 systemctl daemon-reload
 rm -rf /etc/swarmkit /var/cache/swarmd /var/cache/swarmctl
 ${purges ? 'rm -rf "$directory" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi

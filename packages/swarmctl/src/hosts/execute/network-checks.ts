@@ -24,6 +24,7 @@ import { addressOf, checkFirewall, checkVrrp, openPorts } from "../doctor/check-
 import { findHostPublicPath } from "../facts/public-path.ts";
 import type { Settings } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
+import { findDataPath } from "../up/plan-settings.ts";
 import type { Obstacle } from "../up/preflight.ts";
 import { readSettings } from "../up/settings-file.ts";
 import { isManager } from "../up/swarm-node.ts";
@@ -60,7 +61,9 @@ export async function checkNetworks(
   if (warning === undefined && plan.pools.size === 0) return [];
   const exists = nodes.length > 0 || plan.kit !== undefined;
   const cluster = exists ? await orWarn(context, swarm.loadCluster()) : undefined;
-  const first = plan.hosts.some(({ host }) => host.facts.firewall) ? openTunnelFirst : "";
+  const isClosed = ({ host: { facts } }: HostPlan): boolean =>
+    facts.firewall !== undefined && !(plan.isPrepared && facts.firewall.program === "ufw");
+  const first = plan.hosts.some(isClosed) ? openTunnelFirst : "";
   if (warning !== undefined && !encryptsNetworks(cluster?.spec))
     context.tell(
       `Warning: ${formatAdvice({ cause: warning.why, remedy: first + warning.remedy })}\n`,
@@ -123,7 +126,7 @@ function describeUnlistedFirewalls({ nodes, plan }: Omit<NetworkPlan, "swarm">):
     .map(([areManagers, alike]) => {
       const names = toPrintable(nameSome(alike.map(nodeName)));
       const ports = areManagers ? ["4242/tcp", "4789/udp"] : ["4789/udp"];
-      return `Note: cannot check the firewall of ${names}. If ${program} is active there, run this on ${names}:\n  ${openPorts(facts, ports, sources)}\n`;
+      return `Note: cannot check the firewall of ${names}. If ${program} is active there, ${program === "ufw" ? "list every node in this command and add --prepare-hosts, or " : ""}run this on ${names}:\n  ${openPorts(facts, ports, sources)}\n`;
     })
     .join("");
 }
@@ -139,12 +142,9 @@ function findVrrpObstacles({ host, installsKeepalived, membership }: HostPlan): 
 }
 
 function findPublicPaths({ host, settings }: HostPlan): readonly NamedPath[] {
-  const read = (name: string): string | undefined => readSettings(settings.lines).get(name)?.at(-1);
-  if (["process", "fake"].includes(read("executor") ?? "")) return [];
-  const advertised = read("advertise-remote-api")?.replace(/^\[|\]?:\d+$/g, "");
-  const chosen = read("data-path-addr") ?? advertised ?? host.address;
-  const named = host.facts.addresses?.find((own) => own.interface === chosen);
-  const path = findHostPublicPath(host.facts, named?.address ?? chosen);
+  const executor = readSettings(settings.lines).get("executor")?.at(-1);
+  if (["process", "fake"].includes(executor ?? "")) return [];
+  const path = findHostPublicPath(host.facts, findDataPath(host));
   return path === undefined ? [] : [{ ...path, name: host.wanted.name }];
 }
 

@@ -17,6 +17,7 @@ import {
   describeKeptExecutor,
   findExecutorObstacles,
 } from "../up/plan-executor.ts";
+import { formatPreparations, withPreparations } from "../up/plan-preparation.ts";
 import {
   findReleaseObstacles,
   planRelease,
@@ -50,9 +51,15 @@ export interface UpRequest {
   /** Whether hosts outside any swarm initialize a new one even though a context is in use. */
   readonly ignoresContext: boolean;
   readonly kit: RecoveryKit | undefined;
+  /** Whether to prepare the hosts. Undefined if the user has not said. */
+  readonly prepares: boolean | undefined;
 }
 
-export type PreparedUp = UpRunOptions & { readonly nodes: readonly Node[] };
+export type PreparedUp = UpRunOptions & {
+  readonly nodes: readonly Node[];
+  /** The managers of the context's swarm that are not among the hosts. */
+  readonly unlistedManagers: readonly Node[];
+};
 
 /** Prints every blocking problem, then throws CliError if there were any. */
 export async function prepareUp(
@@ -67,13 +74,18 @@ export async function prepareUp(
   const { hosts, unreached } = await surveyHosts(context, wanted, progress);
   const found = await findSwarm(context, runner, { wanted, hosts, ignoresContext });
   const { nodes } = found;
-  const plan = planUp({
-    hosts,
+  const { plan, offer } = choosePreparation(
+    context,
     nodes,
-    managerCount: request.managerCount,
-    context: found.context,
-    kit,
-  });
+    request.prepares,
+    planUp({
+      hosts,
+      nodes,
+      managerCount: request.managerCount,
+      context: found.context,
+      kit,
+    }),
+  );
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
@@ -81,7 +93,10 @@ export async function prepareUp(
   const releases = await planReleases(context, plan, { given, nodes, upgrades });
   const obstacles = [
     ...unreached,
-    ...findObstacles(hosts, kit?.swarmId ?? plan.swarmId),
+    ...findObstacles(
+      plan.hosts.map(({ host }) => host),
+      kit?.swarmId ?? plan.swarmId,
+    ),
     ...(kit === undefined ? [] : findRestoreObstacles(hosts, nodes, kit)),
     ...found.obstacles,
     ...findRemoved(hosts, nodes, plan.swarmId),
@@ -89,13 +104,15 @@ export async function prepareUp(
     ...plan.hosts.flatMap((host) => findSettingObstacles(host, { upgrades, managerCount })),
     ...[...releases].flatMap(([{ host }, release]) => findReleaseObstacles(host, release)),
   ];
-  const joined = found.context === undefined ? [] : others;
-  obstacles.push(...(await findUnreached(context, { plan, others: joined }, progress)));
+  const unlistedManagers = found.context === undefined ? [] : others;
+  obstacles.push(...(await findUnreached(context, { ...plan, unlistedManagers }, progress)));
   checkInterruption(context);
   progress.close();
   printWarnings(context, releases);
   warnOfFirewalls(context, { nodes, plan });
-  refuse(context, wanted, obstacles);
+  if (offer !== "")
+    context.tell(`Note: with --prepare-hosts, 'swarmctl up' would do this:\n${offer}`);
+  refuse(context, wanted, obstacles, offer === "" ? "" : "add --prepare-hosts, or ");
   checkCount(managerCount, request.managerCount);
   const swarm = found.context?.manager ?? toAccess(runner, plan);
   const unsafe = await checkDowngrade(context, { releases, swarm });
@@ -105,7 +122,21 @@ export async function prepareUp(
   refuse(context, wanted, [...unsafe, ...busy, ...ignored]);
   const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));
   announceAccess(context, plan);
-  return { nodes, plan, releases, packages, swarm };
+  return { nodes, plan, releases, packages, swarm, unlistedManagers };
+}
+
+/** Only a run that adds hosts offers the preparation unasked. `offer` describes it if nobody can be asked. */
+function choosePreparation(
+  { confirm }: CommandContext,
+  nodes: readonly Node[],
+  prepares: boolean | undefined,
+  plan: UpPlan,
+): { readonly plan: UpPlan; readonly offer: string } {
+  const addsHosts = plan.hosts.some(({ membership }) => membership !== "stay");
+  if (!(prepares ?? addsHosts)) return { plan, offer: "" };
+  const prepared = withPreparations(plan, nodes);
+  if (prepares || confirm !== undefined) return { plan: prepared, offer: "" };
+  return { plan, offer: formatPreparations(prepared) };
 }
 
 function announceAccess({ tell }: CommandContext, { hosts, swarmId }: UpPlan): void {
@@ -189,26 +220,32 @@ async function loadPackages(
   return packages;
 }
 
-async function findUnreached(
+/** Skips the paths that a preparation has yet to open. */
+export async function findUnreached(
   { hosts: { run } }: CommandContext,
-  {
-    plan: { hosts },
-    others: unlisted,
-  }: { readonly plan: UpPlan; readonly others: readonly Node[] },
+  { hosts, unlistedManagers }: Pick<UpPlan, "hosts"> & Pick<PreparedUp, "unlistedManagers">,
   progress: Progress,
 ): Promise<readonly Obstacle[]> {
-  const managers: readonly ManagerAddress[] = [
+  const managers: readonly (ManagerAddress & Pick<HostPlan, "preparation">)[] = [
     ...hosts
       .filter(({ role }) => role === "manager")
-      .map(({ host }) => ({ name: host.wanted.name, address: host.address })),
-    ...unlisted.filter(isReachable).flatMap(({ description, id, managerStatus }) => {
+      .map(({ host, preparation }) => ({
+        name: host.wanted.name,
+        address: host.address,
+        preparation,
+      })),
+    ...unlistedManagers.filter(isReachable).flatMap(({ description, id, managerStatus }) => {
       // The script probes only the default port.
       const address = /^\[?(.*?)\]?:4242$/.exec(managerStatus?.addr ?? "")?.[1];
       return address === undefined ? [] : [{ name: description?.hostname ?? id, address }];
     }),
   ];
   const found = await inTurns(hosts, hostsAtOnceMax, async ({ host }) => {
-    const others = managers.filter(({ address }) => address !== host.address);
+    const others = managers.filter(
+      ({ address, preparation }) =>
+        address !== host.address &&
+        !preparation?.nodeRules.some(({ source }) => source === host.address),
+    );
     if (others.length === 0) return [];
     const script = reachScript(others.map(({ address }) => address));
     const { name, target } = host.wanted;
@@ -262,6 +299,7 @@ function refuse(
   { tell }: CommandContext,
   wanted: readonly DesiredHost[],
   obstacles: readonly Obstacle[],
+  firstRemedy = "",
 ): void {
   if (obstacles.length === 0) return;
   const names = new Set(wanted.map(({ name }) => name));
@@ -274,6 +312,6 @@ function refuse(
   throw new CliError("failed", {
     what: "nothing was changed",
     why: `${kept.length} of ${names.size} hosts failed the preflight checks`,
-    remedy: "fix the errors above, or omit those hosts",
+    remedy: `${firstRemedy}fix the errors above, or omit those hosts`,
   });
 }

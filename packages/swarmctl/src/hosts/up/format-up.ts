@@ -4,6 +4,7 @@ import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { toPrintable } from "../../format/printable.ts";
 import { formatTable } from "../../format/table.ts";
 import { type HostPlan, isDone, type UpPlan } from "./plan.ts";
+import { formatPreparations } from "./plan-preparation.ts";
 import { needsLibatomic, type ReleasePlan } from "./plan-release.ts";
 import { maskSecrets, toJoinAddress } from "./settings-file.ts";
 import { formatVersionChange, isDowngrade } from "./versions.ts";
@@ -24,11 +25,14 @@ export function formatPlan(
     plan.host.address,
     plan.role,
     plan.host.wanted.zone ?? "",
-    describeSteps(plan, releases.get(plan), kit !== undefined).join(", "),
+    [plan.preparation ? "prepare" : [], describeSteps(plan, releases.get(plan), kit !== undefined)]
+      .flat()
+      .join(", ") || "nothing",
     describePlannedVersion(releases.get(plan)),
   ]);
   const columns = ["Host", "Address", "Role", "Zone", "To do", "Version"];
-  return headline + formatTable({ columns, rows }, widthMax) + formatSettingChanges(upPlan);
+  const changes = formatPreparations(upPlan) + formatSettingChanges(upPlan);
+  return headline + formatTable({ columns, rows }, widthMax) + changes;
 }
 
 /** Formats the changes to settings files. Identical changes are shown once, with all the hosts that they apply to. */
@@ -63,7 +67,6 @@ function describeUpgrade(release: ReleasePlan | undefined): string | undefined {
   return isDowngrade(release.before, release.after) ? "downgrade" : "upgrade";
 }
 
-/** A host that needs no change gets "nothing" rather than an empty cell. */
 function describeSteps(
   plan: HostPlan,
   release: ReleasePlan | undefined,
@@ -76,7 +79,7 @@ function describeSteps(
     plan.installsKeepalived ? "keepalived" : [],
   ].flat();
   const packages = names.length > 0 ? [`install ${names.join(" and ")}`] : [];
-  if (isDone(plan)) return upgrade ? [...packages, upgrade] : [packages[0] ?? "nothing"];
+  if (isDone(plan)) return upgrade ? [...packages, upgrade] : packages;
   const { changesRole, host, installs, labels, membership, role, starts } = plan;
   const steps: string[] = [];
   if (installs) steps.push("install");

@@ -9,6 +9,8 @@ export const previousFile: string = `${settingsFile}.previous`;
 export const pendingFile: string = `${settingsFile}.pending`;
 /** Exists while a package is being unpacked, so that a partial installation can be detected. */
 export const unfinishedMark = "/etc/swarmkit/unfinished";
+/** Exists while `up` installs Docker Engine, so that the next run finishes that engine instead of leaving it alone. */
+export const engineMark = "/etc/swarmkit/unfinished-engine";
 /** Written by `up --local`. On such a host, `up` and `down` use its swarm as they would use a context's. */
 export const localMark = "/etc/swarmkit/local";
 /** Earlier releases of `up` record the package that they installed here, and trust the record. */

@@ -1,11 +1,12 @@
 // Installs the library that Node.js needs, and the programs for backups and the floating IP, with the host's package manager.
 
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { epelNote, oldResticTest } from "../facts/installation-script.ts";
 import { takeLockScript } from "./host-files.ts";
 import { beginScript, type Step } from "./steps.ts";
 
 /** Only the first command has a timeout, because a package manager that is killed while it installs needs repair. */
-const script = `if [ $package = keepalived ] && { [ -s /etc/keepalived/keepalived.conf ] || systemctl --quiet is-active keepalived; }; then
+const refreshScript = `if [ "$package" = keepalived ] && { [ -s /etc/keepalived/keepalived.conf ] || systemctl --quiet is-active keepalived; }; then
   fail "the host has its own keepalived configuration or service, which the package would start or replace"
 fi
 if command -v apt-get >/dev/null; then
@@ -20,20 +21,26 @@ fi
 case $package:$install in libatomic:apt-get* | libatomic:zypper*) package=libatomic1 ;; esac
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 timeout $seconds $refresh >/dev/null 2>&1 9>&- || [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
-answer=$($install $package 2>&1 9>&-) || case $package:$install in
+`;
+
+const installScript = `answer=$($install $package 2>&1 9>&-) || case $package:$install in
   restic:dnf* | restic:yum*) fail "$answer (${epelNote})" ;;
   *) fail "$answer" ;;
 esac
 if [ $package = restic ] && ${oldResticTest}; then fail "$(command -v restic) is older than 0.14"; fi
 `;
 
-/** Unless the package is required, the step gives up early on a host whose package sources do not respond. */
-export function packageStep(
-  name: "keepalived" | "libatomic" | "restic",
-  { isRequired }: { readonly isRequired: boolean },
-): Step {
+interface Need {
+  /** Unless the package is required, the step gives up early on a host whose package sources do not respond. */
+  readonly isRequired: boolean;
+}
+
+/** Refreshes the package lists, and sets `$package` to the names and `$install` to the command that installs them. */
+export function beginPackagesScript(names: string, { isRequired }: Need): string {
   const seconds = isRequired ? 600 : 15;
-  return {
-    script: `${beginScript}${takeLockScript}exec </dev/null\npackage=${name}\nseconds=${seconds}\n${script}`,
-  };
+  return `${beginScript}${takeLockScript}exec </dev/null\npackage=${formatShellLine([names])}\nseconds=${seconds}\n${refreshScript}`;
+}
+
+export function packageStep(name: "keepalived" | "libatomic" | "restic", need: Need): Step {
+  return { script: beginPackagesScript(name, need) + installScript };
 }

@@ -47,3 +47,14 @@ function needsListenAddress({ address, facts, settings, wanted }: SurveyedHost):
 export function findFutureSettings(host: SurveyedHost): Settings {
   return readSettings(planSettings(host).lines);
 }
+
+/** The address from which the host will send overlay traffic. */
+export function findDataPath(host: SurveyedHost): string {
+  const settings = findFutureSettings(host);
+  const advertised = settings
+    .get("advertise-remote-api")
+    ?.at(-1)
+    ?.replace(/^\[|\]?:\d+$/g, "");
+  const chosen = settings.get("data-path-addr")?.at(-1) ?? advertised ?? host.address;
+  return host.facts.addresses?.find((own) => own.interface === chosen)?.address ?? chosen;
+}

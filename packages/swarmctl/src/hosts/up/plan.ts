@@ -3,6 +3,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { chooseManagers } from "./choose-managers.ts";
 import { isLocal, type Role, type Settings } from "./desired-host.ts";
 import { withAccess } from "./plan-access.ts";
+import type { Preparation } from "./plan-preparation.ts";
 import { findPoolSettings, planSettings } from "./plan-settings.ts";
 import { findSwarmId } from "./preflight.ts";
 import type { RecoveryKit } from "./restore.ts";
@@ -28,6 +29,8 @@ export interface HostPlan {
   readonly changesRole: boolean;
   /** Labels that the node lacks, or has with a different value. */
   readonly labels: ReadonlyMap<string, string>;
+  /** If set, `host` has the facts that follow from it. */
+  readonly preparation?: Preparation | undefined;
 }
 
 export interface UpPlan {
@@ -38,6 +41,8 @@ export interface UpPlan {
   readonly hosts: readonly HostPlan[];
   /** The settings for the address pools of a new swarm. */
   readonly pools: Settings;
+  /** Whether every host that needs a preparation has one. */
+  readonly isPrepared?: boolean;
   /** Set if the swarm is being recovered. */
   readonly kit?: RecoveryKit | undefined;
 }

@@ -23,14 +23,20 @@ const clockDifferenceMaxMs = 30 * 60_000;
 /** The executors that do not use Docker Engine. */
 const withoutEngine: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
 
-/** Returns all findings for a host, whether or not they are blocking. */
-export function checkSurvey(host: SurveyedHost): readonly Finding[] {
-  const { facts } = host;
+export function needsEngine(host: SurveyedHost): boolean {
   const executor = findFutureSettings(host).get("executor")?.at(-1);
   // Without an explicit executor, the node keeps the one that it has used.
-  const needsNoEngine =
-    withoutEngine.has(executor) || (executor !== "docker" && facts.needsNoEngine === true);
-  return checkHost({ ...facts, needsNoEngine }).filter(({ subject }) => !ownSubjects.has(subject));
+  return !withoutEngine.has(executor) && (executor === "docker" || !host.facts.needsNoEngine);
+}
+
+/** Returns all findings for a host, whether or not they are blocking. */
+export function checkSurvey(host: SurveyedHost): readonly Finding[] {
+  const { facts, otherEngine } = host;
+  const isMissing = facts.engineVersion === undefined && facts.engineSocket === undefined;
+  const remedy = `'swarmctl up' does not install an engine beside ${otherEngine}, so install one yourself: see https://docs.docker.com/engine/install/`;
+  return checkHost({ ...facts, needsNoEngine: !needsEngine(host) })
+    .filter(({ subject }) => !ownSubjects.has(subject))
+    .map((it) => (it.subject === "engine" && isMissing && otherEngine ? { ...it, remedy } : it));
 }
 
 /** `swarmId` is the swarm that the hosts should be in. */

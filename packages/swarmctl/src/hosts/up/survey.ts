@@ -17,6 +17,7 @@ import {
   settingsFile,
   unfinishedMark,
 } from "./host-files.ts";
+import { findEngineFunctions } from "./preparation-steps.ts";
 import { readInstalledFiles, reportFilesScript } from "./release-files.ts";
 import { splitLines, withoutJoinLines } from "./settings-file.ts";
 
@@ -57,6 +58,10 @@ grep -F '"${kitFile}"' "\${directory:-/var/lib/swarmd}/restore.json" | report_li
 has restic && ! ${oldResticTest} || report up-lacks-restic yes
 ${lacksLibatomicTest} && report up-lacks-libatomic yes
 has keepalived || report up-lacks-keepalived yes
+for program in conntrack wg; do has $program || report up-missing-tool $program; done
+${findEngineFunctions}find_other_engine | report_lines up-other-engine
+is_engine_unfinished && report up-engine-unfinished yes
+grep -Eqs '^ *[0-9]+: [0-9A-F]+:(0050|01BB) [0-9A-F]+:0000 0A ' /proc/net/tcp /proc/net/tcp6 && report up-web-ports yes
 grep -q ENCRYPTED "\${directory:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
@@ -117,6 +122,13 @@ export interface SurveyedHost {
   readonly lacksLibatomic: boolean;
   readonly lacksRestic: boolean;
   readonly lacksKeepalived: boolean;
+  /** The missing programs that only some network features need. */
+  readonly missingTools: readonly string[];
+  /** What the distribution's Docker Engine would replace, conflict with or take over. */
+  readonly otherEngine: string | undefined;
+  readonly isEngineUnfinished: boolean;
+  /** Whether a program listens on port 80 or 443. */
+  readonly usesWebPorts: boolean;
   readonly supportsKits: boolean;
   /** Whether `up --restore` has created the host's state. */
   readonly isFromKit: boolean;
@@ -164,6 +176,10 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     lacksLibatomic: has("up-lacks-libatomic"),
     lacksRestic: has("up-lacks-restic"),
     lacksKeepalived: has("up-lacks-keepalived"),
+    missingTools: all("up-missing-tool"),
+    otherEngine: all("up-other-engine")[0],
+    isEngineUnfinished: has("up-engine-unfinished"),
+    usesWebPorts: has("up-web-ports"),
     supportsKits: has("up-supports-kits"),
     isFromKit: restore.includes('"done"'),
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,

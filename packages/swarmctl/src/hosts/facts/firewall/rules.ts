@@ -57,6 +57,27 @@ export function isOpen({ allowsByDefault, local, rules }: RuleSet, port: string)
   return first?.allows ?? allowsByDefault;
 }
 
+/** Whether one address can reach a port. An address that is not an IP address counts as admitted, since no rule can name it. */
+export function admits(ruleSets: readonly RuleSet[], address: string, port: string): boolean {
+  const base = parseAddress(address);
+  if (base === undefined) return true;
+  const peer = { base, prefixBits: addressBits };
+  const family = ruleSets.filter(({ local }) => hasVersion(local, isIpv4(peer) ? 4 : 6));
+  const near = family.filter(({ local }) => local.network && doBlocksOverlap(local.network, peer));
+  const isFromPeer = ({ source }: Rule): boolean =>
+    source === undefined || doBlocksOverlap(parseBlock(source) ?? peer, peer);
+  return (near.length > 0 ? near : family).every(
+    ({ allowsByDefault, local, rules }) =>
+      rules.find((rule) => hasPort(rule, port) && isForHost(rule, local) && isFromPeer(rule))
+        ?.allows ?? allowsByDefault,
+  );
+}
+
+/** Whether a rule names the port, to allow or to deny it. */
+export function hasRuleFor({ rules }: RuleSet, port: string): boolean {
+  return rules.some((rule) => rule.ports !== undefined && hasPort(rule, port));
+}
+
 function hasPort({ ports, protocol }: Rule, port: string): boolean {
   const [number, wanted] = port.split("/");
   const holdsNumber = (range: string): boolean => {
