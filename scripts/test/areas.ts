@@ -78,7 +78,7 @@ export const areas: Readonly<Record<string, Area>> = {
   "floating IP": area("floating-ip", core("floating-ip"), shell("node/floating-ip")),
   gossip: area("dockerd-networks engine-*", core("gossip"), shell("gossip")),
   gateway: area(
-    "acme-client gateway* shop",
+    "acme-client gateway* routes shop",
     core("gateway"),
     shell("manager/gateway worker/network/gateway"),
     spec("gateway"),

@@ -170,6 +170,27 @@ describe.runIf(isPossible)("route options", () => {
     expect(await get(offloading, "https://www.example.com/")).toContain(`301 https://${shop}/ `);
   });
 
+  test("guards a wildcard route with an authenticator, and limits a chunked upload", async () => {
+    await lab.pebble.createSelfSigned("any", "DNS:*.apps.example.com");
+    const [cert, key] = ["any.pem", "any.key"].map((name) => lab.pebble.path(name));
+    await ctl("certificate", "add", "any", "--cert", cert, "--key", key);
+    // The CA that the client trusts is not the subject here.
+    const [url, insecure] = ["https://a.apps.example.com/", "--insecure"];
+    await addRoutes(`*.apps.example.com:8080 forward-auth=${shop}/check body-limit=3m`);
+    await until(node, url, "^503 ", allowed, insecure);
+    await addRoutes(`${shop}/check:8080`);
+    await until(node, url, "^200 shop", allowed, insecure);
+    const file = lab.pebble.path("upload");
+    const chunked = [insecure, "-T", file, "-H", "Transfer-Encoding: chunked", "--http1.1"];
+    for (const [mebibytes, status] of [
+      [2, /^200 /],
+      [4, /^413 /],
+    ]) {
+      writeFileSync(file, Buffer.alloc(mebibytes * 2 ** 20));
+      expect(await get(node, url, allowed, ...chunked)).toMatch(status);
+    }
+  });
+
   test("keeps these settings while it is disabled", async () => {
     const describe = async () => (await ctl("gateway", "status")).split("\n\n")[0];
     const before = await describe();

@@ -1100,7 +1100,9 @@ export const messages: Readonly<Record<string, string>> = {
 5 fingerprints string repeated
 6 certificates GatewayCertificate repeated
 7 canaries GatewayCanary repeated
-8 routes_with_options GatewayRoute repeated`,
+8 routes_with_options GatewayRoute repeated
+9 extended_routes GatewayRoute repeated
+10 reserved_hosts string repeated`,
   GatewayRoute: `swarmkit.extension.v1.GatewayRoute
 1 host string
 2 path string

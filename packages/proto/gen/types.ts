@@ -2091,6 +2091,10 @@ export interface GatewayMessage extends Message {
   readonly canaries: readonly GatewayCanary[];
   /** All routes of the hosts on which any route has options. A node that does not know the field serves none of them. */
   readonly routesWithOptions: readonly GatewayRoute[];
+  /** Likewise, all routes of the hosts that need the feature `extended-routes`. They are in no other field. */
+  readonly extendedRoutes: readonly GatewayRoute[];
+  /** The host names that have no route in effect, but that no wildcard may serve. */
+  readonly reservedHosts: readonly string[];
 }
 
 /** A route in effect. The node finds the service's tasks among its endpoints. */

@@ -13,6 +13,7 @@ const packages = {
   "docker-compose": "docker-compose=5",
   minio: "minio-server=2025",
   nomad: "nomad=1.11",
+  "oauth2-proxy": "oauth2-proxy=7",
   restic: "restic=0.18",
   traefik: "traefik=3.7",
 } as const;

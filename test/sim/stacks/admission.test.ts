@@ -331,6 +331,9 @@ const cases = {
     needsPlan: true,
   },
   "unfinished-restore": { steps: [create(data), beginSwaps, "service rm db"] },
+  "missing-authenticator": {
+    steps: [pair(1, policy("routes", "a.test:80 forward-auth=b.test"), {})],
+  },
   "foreign-route": {
     steps: [create("--route a.test:80"), "user add ci --role deployer --stack shop --route a.test"],
   },

@@ -49,6 +49,24 @@ test("with an older manager, a restricted path moves only while its host's short
   });
 });
 
+test("the plan and status say why a guarded route admits nobody", async () => {
+  const swarm = await GatewaySwarm.start();
+  const app = "a.test:80 forward-auth=auth.test/check";
+  const status = async () => (await swarm.run({ line: "status" })).stdout;
+  for (const [auth, why] of [
+    ["auth.test:80", "no service has the route auth.test/check"],
+    ["auth.test/check:80 auth=staff", "the route auth.test/check is restricted itself"],
+  ]) {
+    const { exitCode, stderr, stdout } = await swarm.deployRoutes({ app, auth });
+    expect([exitCode, stdout + stderr]).toEqual([0, expect.stringContaining(why)]);
+    expect(await status()).toContain(why);
+  }
+  const { stderr, stdout } = await swarm.deployRoutes({ app, auth: "auth.test/check:80" });
+  expect(stdout + stderr + (await status())).not.toContain("nobody");
+  await swarm.ctl("service scale shop_auth=0");
+  expect(await status()).toContain("service shop_auth, has no healthy task");
+});
+
 const claims = {
   route: { labels: { "swarmkit.ts.routes": "a.test:80" } },
   port: { ports: ["80:80"] },

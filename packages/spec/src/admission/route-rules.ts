@@ -2,18 +2,19 @@
 
 import type { Finding, Service, ServiceSpec, UserGrant } from "@swarmkit/proto/types";
 import { canReplaceAtomically } from "../deployments/transactions.ts";
+import { findAuthenticatorFault } from "../gateway/authenticators.ts";
 import { isGateway, isGatewayTask } from "../gateway/gateway-service.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
-import { type Route, routeKey } from "../policies/routes-type.ts";
+import { type Route, routeKey, wildcardOf } from "../policies/routes-type.ts";
 import { findFailureAction } from "../releases/update-rules.ts";
 import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity, findCluster, type SwarmState } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
-/** Unless a route moves in one transaction, it has no owner for a while, and its requests go to the next shorter path of its host. */
+/** Unless a route moves in one transaction, it has no owner for a while, and its requests go to the next shorter path of its host, or to a wildcard. */
 export function findOpenedRoutes(
   _stack: string,
   { facts, services, specs, state }: Proposal,
@@ -37,10 +38,7 @@ export function findOpenedRoutes(
   return exposed.flatMap(({ after, isReplaced, name }) =>
     routesOf(after).flatMap((route) => {
       const old = restrictionsOf(route) && byKey.get(routeKey(route))?.[0];
-      const shorter =
-        old &&
-        (old.owner !== name || isReplaced) &&
-        byHost.get(old.route.host)?.find((it) => isFallback(it, old.route));
+      const shorter = old && (old.owner !== name || isReplaced) && findFallback(old.route, byHost);
       if (!shorter) return [];
       return {
         subject: name,
@@ -51,14 +49,42 @@ export function findOpenedRoutes(
   );
 }
 
-function isFallback(shorter: Route, route: Route): boolean {
-  const isShorter = shorter.host === route.host && route.path.startsWith(`${shorter.path}/`);
-  const isOpener = ![restrictionsOf(shorter), ""].includes(restrictionsOf(route));
-  return isShorter && isOpener && shorter.redirect === undefined;
+function findFallback(route: Route, byHost: ReadonlyMap<string, Route[]>): Route | undefined {
+  const others = byHost.get(route.host)?.filter(({ path }) => path !== route.path) ?? [];
+  const wildcards = others.length > 0 ? [] : (byHost.get(wildcardOf(route.host)) ?? []);
+  return [...others, ...wildcards].find(
+    (other) =>
+      `${route.path}/`.startsWith(`${other.path}/`) &&
+      routeKey(other) !== routeKey(route) &&
+      ![restrictionsOf(other), ""].includes(restrictionsOf(route)) &&
+      other.redirect === undefined,
+  );
 }
 
-function restrictionsOf({ allow = [], auth }: Route): string {
-  return [...allow, ...(auth === undefined ? [] : [auth])].join();
+function restrictionsOf({ allow = [], auth, forwardAuth }: Route): string {
+  return [...allow, auth ?? [], forwardAuth ?? []].flat().join();
+}
+
+/** Judges the whole deployment, so the order of its services does not matter. */
+export function findMissingAuthenticators(stack: string, proposal: Proposal): Objections {
+  const specs = proposal.specs.filter((spec) => stackOf({ spec }) === stack);
+  const guarded = specs.flatMap((spec) =>
+    routesOf(spec).flatMap(({ forwardAuth, ...route }) =>
+      forwardAuth
+        ? { address: forwardAuth, key: routeKey(route), name: spec.annotations.name }
+        : [],
+    ),
+  );
+  if (guarded.length === 0) return undefined;
+  const routes = new Map(
+    proposal.unconfinedSpecs.flatMap(routesOf).map((it) => [routeKey(it), it]),
+  );
+  return guarded.flatMap(({ address, key, name }) => {
+    const fault = findAuthenticatorFault(address, routes.get(address));
+    if (fault === undefined) return [];
+    const reason = `route ${key} will admit nobody, because ${fault.why}`;
+    return { subject: name, reason, remedy: fault.remedy };
+  });
 }
 
 const findDownProxiesOnce = cacheByIdentity(({ state }: Proposal) => findDownProxies(state));
@@ -103,8 +129,11 @@ export function findDownProxies(
 /** A route with a longer path takes requests away from the service that has the rest of the host. */
 export function findForeignRoutes({ routes, stacks }: UserGrant, { state }: Proposal): Objections {
   return routes.flatMap((grant) => {
+    const [granted = ""] = grant.split("/");
     const covers = ({ host }: Route): boolean =>
-      grant.startsWith("*.") ? host.endsWith(grant.slice(1)) : host === grant.split("/")[0];
+      grant.startsWith("*.")
+        ? host.endsWith(grant.slice(1))
+        : host === granted || host === wildcardOf(granted);
     const served = state
       .find("service", { by: "all" })
       .filter((service) => !stacks.includes(stackOf(service) ?? ""))

@@ -46,6 +46,7 @@ import {
 import { findClosedRoutes } from "./route-ports.ts";
 import {
   findForeignRoutes,
+  findMissingAuthenticators,
   findOpenedRoutes,
   findProxiesLeft,
   findStaleProxies,
@@ -346,6 +347,10 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "lost-peer": {
     summary: "A held version no longer shares a network with another service",
     service: findLostPeers,
+  },
+  "missing-authenticator": {
+    summary: "A route would admit nobody, because its forward-auth names no usable route",
+    stack: findMissingAuthenticators,
   },
   "stale-proxy": {
     summary: "A proxy on a node that is down may still serve the earlier routes",

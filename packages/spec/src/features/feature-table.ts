@@ -16,7 +16,7 @@ import { findPreset } from "../policies/backup-policies.ts";
 import { findNewPolicies, policyTables } from "../policies/check-policies.ts";
 import { signatureKeysPolicy } from "../policies/cluster-policies.ts";
 import { isPolicySet, type Labeled, type LeaderFeature, type Policy } from "../policies/policy.ts";
-import { listRouteOptions } from "../policies/routes-type.ts";
+import { isExtendedRoute, listRouteOptions } from "../policies/routes-type.ts";
 import { isStopped } from "../stopped.ts";
 import { findCluster, findResources, listRecords, type SwarmState } from "../swarm-state.ts";
 import { nodeName, serviceName } from "../text/names.ts";
@@ -103,6 +103,14 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     firstUse: "refuse",
     promotion: "warn",
     findUses: services((spec) => routesOf(spec).flatMap(listRouteOptions).length > 0),
+  },
+  "extended-routes": {
+    title: "wildcard routes, forward-auth, strip-path, header and body-limit",
+    since: "0.6.0",
+    consequence: "no route is served for a service that uses them",
+    firstUse: "refuse",
+    promotion: "warn",
+    findUses: services((spec) => routesOf(spec).some(isExtendedRoute)),
   },
   backups: {
     title: "backups",

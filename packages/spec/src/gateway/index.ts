@@ -4,7 +4,9 @@ export type { ResponseHeader } from "../policies/route-values.ts";
 export {
   formatRoute,
   isExtendedRoute,
+  isRestrictedRoute,
   isWildcardHost,
+  listExtendedOptions,
   listRouteOptions,
   parseHostName,
   parseRoute,
@@ -14,6 +16,7 @@ export {
   wildcardOf,
 } from "../policies/routes-type.ts";
 export { routesPolicy } from "../policies/service-policies.ts";
+export { findAuthenticatorFault } from "./authenticators.ts";
 export {
   type GatewayPorts,
   gatewayDirectory,

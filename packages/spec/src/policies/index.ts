@@ -43,6 +43,7 @@ export {
   listFeatures,
   pullsFirst,
   storesImages,
+  supportsExtendedRoutes,
   supportsRouteOptions,
   supportsStateful,
 } from "./mixed-managers.ts";

@@ -9,6 +9,7 @@ export const volumeIndexFeature: LeaderFeature = "volume-index";
 export const backupsFeature: LeaderFeature = "backups";
 export const lanNetworksFeature: LeaderFeature = "lan-networks";
 const routeOptionsFeature: LeaderFeature = "route-options";
+const extendedRoutesFeature: LeaderFeature = "extended-routes";
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
 export function supportsStateful(node: Node): boolean {
@@ -38,6 +39,11 @@ export function hasVolumeIndex(nodes: readonly Node[]): boolean {
 /** Whether the node, as a manager or with a proxy, serves routes that have options. */
 export function supportsRouteOptions(node: Node): boolean {
   return listFeatures(node).includes(routeOptionsFeature);
+}
+
+/** Whether the node, as a manager or with a proxy, serves wildcard routes and the options that came with them. */
+export function supportsExtendedRoutes(node: Node): boolean {
+  return listFeatures(node).includes(extendedRoutesFeature);
 }
 
 /** Whether the node runs backups as a leader, and serves their volume requests as an agent. */

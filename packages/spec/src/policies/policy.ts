@@ -37,6 +37,7 @@ export const leaderFeatures = [
   "stopped-services",
   "loans",
   "invitations",
+  "extended-routes",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

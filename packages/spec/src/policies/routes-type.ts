@@ -47,8 +47,6 @@ const pathSegment = /^[\w.~@+=-]+$/;
 const example = "use HOST[/PATH]:PORT, such as shop.example.com/api:8080";
 const option =
   /^(?:(?:allow|auth|redirect|forward-auth|auth-header|header|body-limit)=.|strip-path$)/;
-/** Each name is part of a pattern that the proxy matches against every request header. */
-const authHeadersMax = 32;
 
 /**
  * The options are part of the route's text. A release that does not know them therefore rejects the route, instead of
@@ -131,8 +129,9 @@ function parseForwardAuth(text: string | undefined, names: readonly string[]): P
   const headers = parseEach(names, parseHeaderName);
   if (!headers.ok) return headers;
   const authHeaders = [...new Set(headers.value)].sort();
-  if (authHeaders.length > authHeadersMax)
-    return refuse("auth-header is repeated too often", `name at most ${authHeadersMax} headers`);
+  // The proxy has to list each mix of hyphens and underscores.
+  const long = authHeaders.find((name) => name.split(/[-_]/).length > 6);
+  if (long !== undefined) return refuse(`${long} has too many words`, "use at most 5 hyphens");
   const forwardAuth = host.value + path.value;
   return accept({ forwardAuth, ...(authHeaders.length > 0 && { authHeaders }) });
 }
@@ -204,7 +203,7 @@ export function listRouteOptions(route: Route): readonly string[] {
   ];
 }
 
-function listExtendedOptions(route: Route): readonly string[] {
+export function listExtendedOptions(route: Route): readonly string[] {
   const { authHeaders = [], bodyLimit, forwardAuth, headers = [], stripPath } = route;
   return [
     ...(forwardAuth ? [`forward-auth=${forwardAuth}`] : []),
@@ -213,6 +212,14 @@ function listExtendedOptions(route: Route): readonly string[] {
     ...headers.map((header) => `header=${formatHeader(header)}`),
     ...(bodyLimit ? [`body-limit=${formatBodyLimit(bodyLimit)}`] : []),
   ];
+}
+
+export function isRestrictedRoute({
+  allow,
+  auth,
+  forwardAuth,
+}: Omit<Route, "host" | "port">): boolean {
+  return (allow ?? auth ?? forwardAuth) !== undefined;
 }
 
 /** Whether the route needs the feature `extended-routes`. */

@@ -85,7 +85,7 @@ export const routesPolicy: Policy<readonly Route[]> = definePolicy<readonly Rout
   flag: "route",
   title: "Routes",
   summary:
-    "serve a container port over HTTPS through the gateway; add ' allow=RANGE' or ' auth=SECRET' to restrict it, or use 'HOST redirect=HOST'",
+    "serve a container port over HTTPS through the gateway; options follow after spaces: allow=RANGE, auth=SECRET, forward-auth=ROUTE, auth-header=NAME, strip-path, header=NAME:VALUE, body-limit=SIZE; or use 'HOST redirect=HOST'",
   type: routesType,
   default: [],
   modes: ["replicated", "global"],

@@ -11,6 +11,7 @@ import { detectDiscardedLimits } from "./detect-limits.ts";
 import { detectOffboardings } from "./detect-offboardings.ts";
 import { detectFailingReceivers } from "./detect-receivers.ts";
 import { detectRuns } from "./detect-releases.ts";
+import { detectClosedRoutes } from "./detect-routes.ts";
 import { detectService } from "./detect-service.ts";
 import {
   detectBackups,
@@ -97,6 +98,10 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("service", detectDiscardedLimits, {
     "limit-discarded": "A task runs without a resource limit that its host cannot enforce.",
+  }),
+  row("service", detectClosedRoutes, {
+    "authenticator-unavailable":
+      "A route admits nobody, because its `forward-auth` names no usable route, or a service without a healthy task.",
   }),
   row("swarm", detectCrowdedClusters, {
     "cluster-on-one-host":

@@ -120,7 +120,17 @@ function mergeRoutes(old: readonly Route[], next: readonly Route[]): readonly Ro
   const others = new Map(next.map((route) => [routeKey(route), route]));
   return unite(old, next, routeKey).map((route) => {
     const other = others.get(routeKey(route));
-    return (route.redirect ?? other?.redirect) === undefined ? { ...other, ...route } : route;
+    if (other === undefined || (route.redirect ?? other.redirect) !== undefined) return route;
+    const { allow, auth, forwardAuth } = other;
+    // Either version may trust a header, so a client must be able to set none of them.
+    const names = new Set([route, other].flatMap(({ authHeaders = [] }) => authHeaders));
+    return {
+      ...(allow && { allow }),
+      ...(auth && { auth }),
+      ...(forwardAuth && { forwardAuth }),
+      ...route,
+      ...(names.size > 0 && { authHeaders: [...names].sort() }),
+    };
   });
 }
 

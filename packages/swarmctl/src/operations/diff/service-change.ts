@@ -1,7 +1,7 @@
 // Describes a service's change as a step of a plan. Variables, commands and labels can hold secrets, so it shows no
 // values of theirs.
 import type { Resources, ServiceSpec } from "@swarmkit/proto/types";
-import { routesOf } from "@swarmkit/spec/gateway";
+import { listExtendedOptions, routesOf } from "@swarmkit/spec/gateway";
 import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { formatBytes, formatCpus } from "@swarmkit/spec/text";
 import { variableName } from "../../base/parse/environment.ts";
@@ -12,14 +12,15 @@ import { listFieldChanges } from "./find-changes.ts";
 type List = (spec: ServiceSpec) => readonly string[];
 
 const listRoutes: List = (spec) =>
-  routesOf(spec).map(
-    ({ allow, auth, host, path, port, redirect }) =>
-      `${host}${path} (${[
-        redirect ? `to ${redirect}` : `port ${port}`,
-        ...(allow ? [`only for ${allow.join(", ")}`] : []),
-        ...(auth ? ["with a password"] : []),
-      ].join(", ")})`,
-  );
+  routesOf(spec).map((route) => {
+    const { allow, auth, host, path, port, redirect } = route;
+    return `${host}${path} (${[
+      redirect ? `to ${redirect}` : `port ${port}`,
+      ...(allow ? [`only for ${allow.join(", ")}`] : []),
+      ...(auth ? ["with a password"] : []),
+      ...listExtendedOptions(route),
+    ].join(", ")})`;
+  });
 
 const listPorts: List = (spec) =>
   (spec.endpoint?.ports ?? []).map(({ protocol, publishedPort, targetPort }) => {

@@ -1,19 +1,21 @@
 // Published ports and routes belong to the whole swarm. A stack keeps those that it owns, and needs a grant for others.
 import type { PortConfig, ServiceSpec } from "@swarmkit/proto/types";
+import { type Grant, webName } from "@swarmkit/spec/access";
 import {
-  type Grant,
-  loginRuleRecords,
-  readGrant,
-  userRecords,
-  webName,
-} from "@swarmkit/spec/access";
-import { isIsolated, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
+  isIsolated,
+  isWildcardHost,
+  type Route,
+  routeKey,
+  routesOf,
+  routesPolicy,
+  wildcardOf,
+} from "@swarmkit/spec/gateway";
 import { inForce } from "@swarmkit/spec/in-force";
 import type { ClaimKey } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findClaim, listClaims } from "../records/claims.ts";
 import { findGateway } from "../records/gateway.ts";
-import { listRecords } from "../records/records.ts";
+import { listGrants } from "../records/reserved-hosts.ts";
 import { type FieldRule, type Place, problem } from "./field-rules.ts";
 import { adviseGrant, grantIn, type Problems } from "./scope.ts";
 
@@ -73,10 +75,16 @@ function checkClaim(route: Route, foreign: readonly Route[], place: Place): Prob
       `route ${key} belongs to another stack; ask an administrator to check 'swarmctl route ls'`,
     );
   if (grants.length === 0) return problem(place, `route ${key} is not granted, and ${advice}`);
+  if (isWildcardHost(route.host)) return checkWildcardClaim(route, rivals, grants, place);
+  // Another stack's wildcard serves the host, or that stack lets the host's owner decide who may log in.
+  const isRelied = foreign.some(
+    ({ forwardAuth = "", host }) =>
+      host === wildcardOf(route.host) || isBelow(forwardAuth, route.host),
+  );
   // A longer path takes requests away from a shorter one, so the grant must be more specific than the rival's route.
   const isFree = (grant: string): boolean =>
-    isWildcard(grant)
-      ? rivals.length === 0 && !isReserved(route.host, place)
+    isWildcardHost(grant)
+      ? rivals.length === 0 && !isRelied && !isReserved(route.host, place)
       : !rivals.some((rival) => isBelow(path, rival) && isBelow(rival, grant));
   return grants.some(isFree)
     ? []
@@ -86,19 +94,36 @@ function checkClaim(route: Route, foreign: readonly Route[], place: Place): Prob
       );
 }
 
+/**
+ * A wildcard takes every free name at once, so its grant must be more specific than that of any other stack. The gateway
+ * keeps the names that are not free away from it.
+ */
+function checkWildcardClaim(
+  { host }: Route,
+  rivals: readonly string[],
+  grants: readonly string[],
+  place: Place,
+): Problems {
+  const length = Math.max(...grants.map((grant) => grant.length));
+  const isShared = listForeignGrants(place).some(
+    (grant) => grant.length >= length && coversRoute(grant, host),
+  );
+  if (rivals.length === 0 && !isShared && !isKept(host, place)) return [];
+  const remedy = "name each host, or ask an administrator to deploy this route";
+  return problem(place, `other stacks use ${host} or have a grant for it; ${remedy}`);
+}
+
 /** Whether other stacks own a route on the host, or their grant names it. Those stacks may not be deployed at present. */
-function isReserved(host: string, { stack, user, view }: Place): boolean {
-  if (listClaims(view, "route", host).some((claim) => !user.stacks.includes(claim.stack)))
-    return true;
-  return [
-    ...listRecords(view, userRecords).values(),
-    ...listRecords(view, loginRuleRecords).values(),
-  ]
-    .map(readGrant)
-    .some(
-      ({ routes, stacks }) =>
-        !stacks.includes(stack) && routes.some((grant) => isBelow(grant, host)),
-    );
+function isReserved(host: string, place: Place): boolean {
+  return isKept(host, place) || listForeignGrants(place).some((grant) => isBelow(grant, host));
+}
+
+function isKept(host: string, { user, view }: Place): boolean {
+  return listClaims(view, "route", host).some((claim) => !user.stacks.includes(claim.stack));
+}
+
+function listForeignGrants({ stack, view }: Place): readonly string[] {
+  return listGrants(view).flatMap(({ routes, stacks }) => (stacks.includes(stack) ? [] : routes));
 }
 
 export function isGranted(
@@ -113,11 +138,7 @@ export function isGranted(
 
 function coversRoute(grant: string, key: string): boolean {
   const [host = ""] = key.split("/");
-  return isWildcard(grant) ? host.endsWith(grant.slice(1)) : isBelow(key.toLowerCase(), grant);
-}
-
-function isWildcard(grant: string): boolean {
-  return grant.startsWith("*.");
+  return isWildcardHost(grant) ? host.endsWith(grant.slice(1)) : isBelow(key.toLowerCase(), grant);
 }
 
 function isBelow(path: string, parent: string): boolean {

@@ -126,6 +126,7 @@ const uses = {
   autoscale: [service(label("autoscale", "min=2,max=4,cpu=70")), "service db"],
   "volume-index": [swarm(label("sticky-volumes", "true")), "the swarm"],
   "route-options": [service(label("routes", "a.test:80 allow=10.0.0.0/8")), "service db"],
+  "extended-routes": [service(label("routes", "*.a.test:80")), "service db"],
   backups: [
     service({ ...label("backup", "@daily"), ...label("backup-command", "dump") }),
     "service db",

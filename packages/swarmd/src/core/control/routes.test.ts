@@ -31,6 +31,8 @@ test.each([
   ["a.test redirect=b.test", "b.test/old redirect=a.test", true],
   ["a.test redirect=b.test,a.test/old:80", "b.test/old redirect=a.test", false],
   ["a.test redirect=b.test", "b.test redirect=c.test", false],
+  ["a.test:80", "*.a.test redirect=www.a.test", true],
+  ["www.a.test:80", "*.a.test redirect=www.a.test", false],
 ])("redirects must not loop: %s, then %s", (first, second, loops) => {
   const api = createGatewayWorld();
   api.resultOf("CreateService", { spec: aRoutedSpec("first", first) });
@@ -120,4 +122,24 @@ test("the size of all routes' users is limited", () => {
   const users = Array.from({ length: 900 }, (_, index) => `u${index}:${hash}`).join("\n");
   const routes = Array.from({ length: 10 }, (_, index) => `a.test/${index}:80 auth=users`);
   expect(createWithUsers(users, undefined, routes.join())).toMatchObject(refused("exceed"));
+});
+
+test.each(["*.a.test:80", "a.test:80 header=A:b"])(
+  "%s needs more than the first route options",
+  (routes) => {
+    const engine = { labels: { "swarmkit.ts.features": "route-options" } };
+    for (const node of [{ id: "edge" }, { id: "other", role: "MANAGER" }]) {
+      const api = createGatewayWorld();
+      api.add("node", aNode({ ...node, description: { hostname: "old", engine } }));
+      const create = (text) => api.call("CreateService", { spec: aRoutedSpec("shop", text) });
+      expect(create(routes)).toMatchObject(refused("old"));
+      expect(create("a.test:80 allow=10.0.0.1").ok).toBe(true);
+    }
+  },
+);
+
+test("the number of a service's identity headers is limited", () => {
+  const names = Array.from({ length: 33 }, (_, index) => `auth-header=X${index}`).join(" ");
+  const spec = aRoutedSpec("shop", `a.test:80 forward-auth=b.test ${names}`);
+  expect(createGatewayWorld().call("CreateService", { spec })).toMatchObject(refused("than 32"));
 });

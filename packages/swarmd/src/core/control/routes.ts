@@ -3,12 +3,15 @@ import type { ServiceSpec } from "@swarmkit/proto/types";
 import { findWebOrigin, webName } from "@swarmkit/spec/access";
 import {
   formatRoute,
+  isExtendedRoute,
   listRouteOptions,
   type Route,
   routeKey,
   routesOf,
+  wildcardOf,
   withGatewayNetwork,
 } from "@swarmkit/spec/gateway";
+import { supportsExtendedRoutes, supportsRouteOptions } from "@swarmkit/spec/policies";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import {
@@ -27,6 +30,8 @@ import type { ReadView } from "../store/types.ts";
 export const routesMax = 5000;
 /** The same message has the options and the users of every route. */
 const optionCharactersMax: number = 512 * 1024;
+/** The proxy removes every spelling of these headers from each of the service's requests. */
+const authHeadersMax = 32;
 
 /** `before` is undefined for a new service. */
 export function withRoutes(
@@ -100,8 +105,12 @@ function checkOptions(
   view: ReadView,
 ): Refusal | undefined {
   const hasOptions = (route: Route): boolean => listRouteOptions(route).length > 0;
-  const routes = routesOf(spec).filter(hasOptions);
+  const routes = routesOf(spec).filter((route) => hasOptions(route) || isExtendedRoute(route));
   if (routes.length === 0) return undefined;
+  if (new Set(routes.flatMap(({ authHeaders = [] }) => authHeaders)).size > authHeadersMax) {
+    const what = `the routes name more than ${authHeadersMax} headers with auth-header`;
+    return refuse("invalid-argument", `${what}; remove some of them`);
+  }
   const others = listRoutes(view).filter((route) => route.service.id !== serviceId);
   let size = others
     .filter(hasOptions)
@@ -124,11 +133,22 @@ function checkOptions(
     const why = "its redirects lead back to it; change or remove the other redirect first";
     return refuse("invalid-argument", `route ${routeKey(looping)}: ${why}`);
   }
-  const [added] = changed;
-  const older = listOlderGatewayNodes(view).map(hostOf);
+  return checkSupport(changed, view);
+}
+
+function checkSupport(changed: readonly Route[], view: ReadView): Refusal | undefined {
+  const added = changed.find(isExtendedRoute) ?? changed[0];
   if (added === undefined) return undefined;
-  if (older.length === 0) return checkFirstUse(view, "route-options");
-  const why = `these nodes run a release without route options: ${older.slice(0, 10).join(", ")}`;
+  const [feature, supports, what] = isExtendedRoute(added)
+    ? ([
+        "extended-routes",
+        supportsExtendedRoutes,
+        "wildcards and the newer route options",
+      ] as const)
+    : (["route-options", supportsRouteOptions, "route options"] as const);
+  const older = listOlderGatewayNodes(view, supports).map(hostOf);
+  if (older.length === 0) return checkFirstUse(view, feature);
+  const why = `these nodes run a release without ${what}: ${older.slice(0, 10).join(", ")}`;
   return refuse("failed-precondition", `route ${routeKey(added)}: ${why}; upgrade them first`);
 }
 
@@ -138,7 +158,8 @@ function redirectsToItself(start: Route, routes: readonly Route[]): boolean {
   let route: Route | undefined = start;
   while (route?.redirect !== undefined && !visited.has(route)) {
     visited.add(route);
-    const host: string = route.redirect;
+    const name: string = route.redirect;
+    const host = routes.some((it) => it.host === name) ? name : wildcardOf(name);
     [route] = routes
       .filter((it) => it.host === host && `${start.path}/`.startsWith(`${it.path}/`))
       .sort((a, b) => b.path.length - a.path.length);

@@ -6,7 +6,14 @@ import type {
   GatewayRoute,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { certificateKey, isGateway, isGatewayTask, routesOf } from "@swarmkit/spec/gateway";
+import {
+  certificateKey,
+  isExtendedRoute,
+  isGateway,
+  isGatewayTask,
+  isWildcardHost,
+  routesPolicy,
+} from "@swarmkit/spec/gateway";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { canaryWeightPolicy, holdRecords } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
@@ -15,18 +22,24 @@ import { findCanaryTasks } from "../records/canaries.ts";
 import { findGatewayNetwork, findRouteOwners, toGatewayRoute } from "../records/gateway.ts";
 import { findHold } from "../records/holds.ts";
 import { changedKey } from "../records/records.ts";
+import { concernsReservedHosts, listReservedHosts } from "../records/reserved-hosts.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { findAcme, isCertificateEvent, readKeyPair } from "./certificate-store.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
 
 /** Leaves room for the routes within gRPC's 4 MiB. */
 const certificateBytesMax = 512 * 1024;
+/** The names that stacks keep or are granted could fill a message by themselves. */
+const reservedCharactersMax = 512 * 1024;
 
 /** What all proxies serve. */
 export interface GatewayTable {
   readonly networkId: string;
   readonly thumbprint: string;
   readonly routes: readonly GatewayRoute[];
+  /** The hosts that a node without the feature `extended-routes` must not serve. */
+  readonly extendedHosts: ReadonlySet<string>;
+  readonly reservedHosts: readonly string[];
   readonly canaries: readonly GatewayCanary[];
   /** The keys of the certificates' records, by the digest of the chain. */
   readonly certificates: ReadonlyMap<string, string>;
@@ -35,13 +48,23 @@ export interface GatewayTable {
 }
 
 export function buildTable(view: ReadView, now: Millis): GatewayTable {
-  const routes = [...findRouteOwners(view).values()].map((route) => toGatewayRoute(view, route));
+  const owned = [...findRouteOwners(view).values()];
+  const reserved = listReservedHosts(view, owned);
+  const fits = reserved.join().length <= reservedCharactersMax;
+  const routes = owned
+    .filter(({ host }) => fits || !isWildcardHost(host))
+    .map((route) => toGatewayRoute(view, route));
+  // An older node would pass forged identity headers to a guarded service's other routes.
+  const guarded = new Set(owned.filter((it) => it.forwardAuth).map(({ service }) => service.id));
+  const extended = owned.filter((it) => isExtendedRoute(it) || guarded.has(it.service.id));
   const chooser = new CertificateChooser(view, now);
   const chosen = routes.flatMap(({ host }) => chooser.choose(host) ?? []);
   return {
     networkId: findGatewayNetwork(view)?.id ?? "",
     thumbprint: findAcme(view).thumbprint,
     routes,
+    extendedHosts: new Set(extended.map(({ host }) => host)),
+    reservedHosts: fits ? reserved : [],
     canaries: [...new Set(routes.map(({ serviceId }) => serviceId))].flatMap((id) =>
       findCanaries(view, id),
     ),
@@ -71,10 +94,12 @@ export function concernsGateway(event: StoreEvent): boolean {
       event.kind === "create" && canaryWeightPolicy.label in event.object.serviceAnnotations.labels;
     return mayBeCanary || isGatewayTask(event.object);
   }
-  if (changedKey(event, holdRecords) !== undefined) return true;
+  if (changedKey(event, holdRecords) !== undefined || concernsReservedHosts(event)) return true;
   if (event.table !== "service") return isCertificateEvent(event);
   const specs = event.kind === "update" ? [event.old.spec, event.object.spec] : [event.object.spec];
-  return specs.some((spec) => routesOf(spec).length > 0 || isGateway(spec.annotations));
+  return specs.some(
+    ({ annotations }) => routesPolicy.label in annotations.labels || isGateway(annotations),
+  );
 }
 
 /** One node's stream. */
@@ -97,13 +122,16 @@ export class GatewayFollower {
   /** Returns undefined if the node is up to date, or has no gateway task and so no right to the keys. */
   nextMessage(table: GatewayTable, view: ReadView, index: number): GatewayMessage | undefined {
     if (this.isBehind(index) || !this.hasTask(view)) return undefined;
-    const { canaries, networkId, routes, thumbprint } = table;
+    const { canaries, extendedHosts, networkId, reservedHosts, thumbprint } = table;
+    const routes = table.routes.filter(({ host }) => !extendedHosts.has(host));
     // Without a restricted route, its requests would go to a shorter one of the same host.
     const hosts = new Set(routes.filter((it) => it.options.length > 0).map(({ host }) => host));
     const state = {
       networkId,
       routes: routes.filter(({ host }) => !hosts.has(host)),
       routesWithOptions: routes.filter(({ host }) => hosts.has(host)),
+      extendedRoutes: table.routes.filter(({ host }) => extendedHosts.has(host)),
+      reservedHosts,
       canaries,
       thumbprint,
       fingerprints: [...table.certificates.keys()],

@@ -79,3 +79,14 @@ test("a route whose users are missing or invalid has no backends", () => {
   expect(JSON.stringify(http)).toContain("a.test");
   expect(JSON.stringify(http)).not.toMatch(/10\.0\.0\.2|env/);
 });
+
+test("a route that is invalid here still keeps its host from a wildcard", () => {
+  const route = { path: "", port: 80, serviceId: "s" };
+  const invalid = ["x.a.test", "`.a.test"].map((host) => ({
+    ...route,
+    host,
+    options: ["newer=1"],
+  }));
+  const { routers } = toHttp([{ ...route, host: "*.a.test" }, ...invalid], () => []);
+  expect(routers.shield.rule).toBe("(Host(`x.a.test`))");
+});

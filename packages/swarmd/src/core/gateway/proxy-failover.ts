@@ -2,6 +2,7 @@
 //
 // The retry middleware repeats only a request that it has not sent. Traefik reports a broken connection as status 502,
 // which a failover service can act on. That service buffers request bodies, so these requests get routers of their own.
+// Its limit on a body of undeclared length also completes `body-limit`, without holding back the response.
 
 /** The name of the middleware that repeats a request if no connection could be opened. */
 const retry = "retry";
@@ -24,15 +25,26 @@ interface Service {
 interface HttpConfig {
   readonly routers: Readonly<Record<string, Router>>;
   readonly services?: Readonly<Record<string, Service>>;
-  readonly middlewares: object;
+  readonly middlewares: Readonly<Record<string, object>>;
   readonly serversTransports?: object;
+}
+
+/** Traefik before 3.7 rejects the whole file because of a field that it does not know. */
+export function isOlderProxy(image: string): boolean {
+  return /:v?3\.[0-6](?!\d)[^/]*$/.test(image);
 }
 
 /** Takes the result of `toProxyConfig`, and the proxy's image. */
 export function withFailover(config: object, image: string): object {
-  // Earlier versions reject the whole file because of the unknown fields.
-  if (/:v?3\.[0-6](?!\d)[^/]*$/.test(image)) return config;
+  if (isOlderProxy(image)) return config;
   const { http } = config as { readonly http: HttpConfig };
+  const isBuffered = ({ middlewares = [] }: Router): boolean =>
+    middlewares.some((name) => "buffering" in (http.middlewares[name] ?? {}));
+  const limited = new Set(
+    Object.values(http.routers)
+      .filter(isBuffered)
+      .map((it) => it.service),
+  );
   const routers: Record<string, Router> = {};
   const services: Record<string, object> = {};
   for (const [name, router] of Object.entries(http.routers)) {
@@ -40,7 +52,8 @@ export function withFailover(config: object, image: string): object {
     routers[name] = { ...router, priority: 2 * priority };
     const loadBalancer = http.services?.[service]?.loadBalancer;
     const servers = loadBalancer?.servers?.filter(({ url }) => url.startsWith("http:")) ?? [];
-    if (servers.length < 2 || !middlewares.includes(retry)) continue;
+    const serversMin = limited.has(service) ? 1 : 2;
+    if (servers.length < serversMin || !middlewares.includes(retry) || isBuffered(router)) continue;
     routers[`${name}-get`] = {
       ...router,
       rule: `(${rule}) && ${isRepeatable}`,

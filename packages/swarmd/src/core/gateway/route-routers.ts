@@ -1,16 +1,18 @@
-// Builds Traefik's routers and middlewares for the hosts that share a path, a target and their options.
-import type { Route } from "@swarmkit/spec/gateway";
+// Builds Traefik's routers for the hosts that share a path, a target and their options.
+import { isRestrictedRoute, isWildcardHost } from "@swarmkit/spec/gateway";
+import {
+  type GroupOptions,
+  type ProxyTraits,
+  type Section,
+  toBufferedRule,
+  toMiddlewares,
+} from "./route-middlewares.ts";
 
-export type Section = Record<string, object>;
-
-export interface RouterGroup extends Pick<Route, "allow" | "auth" | "path" | "redirect"> {
-  /** Unique among the groups. */
-  readonly id: string;
+export interface RouterGroup extends GroupOptions {
   /** The name of Traefik's services, without the scheme. */
   readonly name: string;
+  /** Either all are wildcards, or none is. */
   readonly hosts: string[];
-  /** `NAME:HASH`. Empty if the route needs no password. */
-  readonly users: readonly string[];
 }
 
 export interface Sections {
@@ -26,76 +28,99 @@ const isGrpc = "HeaderRegexp(`Content-Type`, `^application/grpc($|[+;])`)";
 
 /** Each further condition raises a router's priority by one, and a longer path outranks them all. */
 const conditionsMax = 4;
-export const routePriorityMax: number = conditionsMax * 1000;
+/** Every wildcard's router is below this priority, and every other route's router is above it. */
+const shieldPriority = conditionsMax * 500;
+export const routePriorityMax: number = 2 * shieldPriority;
 
 interface Variant {
   readonly name: string;
   readonly condition?: string;
 }
 
-export function addRouters(
-  group: RouterGroup,
-  trustedProxies: readonly string[],
-  sections: Sections,
-): void {
+interface Router {
+  readonly rule: string;
+  readonly priority: number;
+  readonly middlewares: readonly string[];
+  readonly service: string;
+}
+
+export function addRouters(group: RouterGroup, proxy: ProxyTraits, sections: Sections): void {
+  const { bodyLimit, id } = group;
   const rule = toRule(group);
-  const schemes: readonly Variant[] = [
+  const base = group.hosts.some(isWildcardHost) ? 0 : shieldPriority;
+  // A gRPC stream cannot be buffered.
+  const buffered = bodyLimit && `!${isGrpc} && ${toBufferedRule(bodyLimit)}`;
+  const kinds: readonly Variant[] = [
     { name: "http" },
     ...(group.redirect ? [] : [{ name: "h2c", condition: isGrpc }]),
+    ...(buffered ? [{ name: "buffered", condition: buffered }] : []),
   ];
-  const isBehindProxy = trustedProxies.length > 0;
+  const isBehindProxy = proxy.trustedProxies.length > 0;
   const sources: readonly Variant[] = [
     { name: "direct" },
     ...(isBehindProxy && group.allow ? [{ name: "forwarded", condition: isForwarded }] : []),
   ];
   for (const source of sources) {
-    const skipped = source.condition === undefined ? [] : trustedProxies;
-    const middlewares = addMiddlewares(group, skipped, sections.middlewares);
-    for (const scheme of schemes) {
-      const conditions = [rule, scheme.condition ?? [], source.condition ?? []].flat();
+    const skipped = source.condition === undefined ? [] : proxy.trustedProxies;
+    for (const kind of kinds) {
+      const own = toMiddlewares(group, skipped, proxy);
+      if (kind.name === "buffered")
+        own[`${id}-limit`] = { buffering: { maxRequestBodyBytes: bodyLimit } };
+      Object.assign(sections.middlewares, own);
+      const conditions = [rule, kind.condition ?? [], source.condition ?? []].flat();
+      const scheme = kind.name === "h2c" ? "h2c" : "http";
       const router = {
-        priority: conditionsMax * group.path.length + conditions.length,
-        middlewares,
-        service: group.redirect ? "noop@internal" : `${group.name}-${scheme.name}`,
+        rule: conditions.join(" && "),
+        priority: base + conditionsMax * group.path.length + conditions.length,
+        middlewares: [...Object.keys(own), "retry"],
+        service: group.redirect ? "noop@internal" : `${group.name}-${scheme}`,
       };
-      const name = `${group.id}-${scheme.name}-${source.name}`;
-      const match = conditions.join(" && ");
-      sections.routers[name] = { ...router, rule: match, entryPoints: ["https"], tls: {} };
-      // A proxy that terminates TLS would follow the redirect to HTTPS forever.
-      const offloaded = { ...router, rule: `${match} && ${isOffloaded}`, entryPoints: ["http"] };
-      if (isBehindProxy) sections.routers[`${name}-offloaded`] = offloaded;
+      addRouter(`${id}-${kind.name}-${source.name}`, router, proxy, sections);
     }
   }
 }
 
-function toRule({ allow, auth, hosts, path }: RouterGroup): string {
-  const hostRule = `(${hosts.map((host) => `Host(\`${host}\`)`).join(" || ")})`;
+/** Answers with 404 for the paths of these hosts that have no route, so that no wildcard gets them. */
+export function addShield(hosts: readonly string[], proxy: ProxyTraits, sections: Sections): void {
+  if (hosts.length === 0) return;
+  // Traefik has no service that answers with 404. No client has the broadcast address.
+  const ipAllowList = { sourceRange: ["255.255.255.255"], rejectStatusCode: 404 };
+  sections.middlewares["shield"] = { ipAllowList };
+  const router = {
+    rule: toHostRule(hosts),
+    priority: shieldPriority,
+    middlewares: ["shield"],
+    service: "noop@internal",
+  };
+  addRouter("shield", router, proxy, sections);
+}
+
+function addRouter(name: string, router: Router, proxy: ProxyTraits, { routers }: Sections): void {
+  routers[name] = { ...router, entryPoints: ["https"], tls: {} };
+  if (proxy.trustedProxies.length === 0) return;
+  // A proxy that terminates TLS would follow the redirect to HTTPS forever.
+  const rule = `${router.rule} && ${isOffloaded}`;
+  routers[`${name}-offloaded`] = { ...router, rule, entryPoints: ["http"] };
+}
+
+/** Both matchers see the host in lowercase and without its port, but only `Host` ignores a trailing dot. */
+function toHostRule(hosts: readonly string[]): string {
+  const matchers = hosts.map((host) =>
+    isWildcardHost(host)
+      ? `HostRegexp(\`^[a-z0-9-]{1,63}${host.slice(1).replaceAll(".", "\\.")}\\.?$\`)`
+      : `Host(\`${host}\`)`,
+  );
+  return `(${matchers.join(" || ")})`;
+}
+
+function toRule(group: RouterGroup): string {
+  const { hosts, path } = group;
+  const hostRule = toHostRule(hosts);
   if (path === "") return hostRule;
-  if (allow === undefined && auth === undefined)
+  if (!isRestrictedRoute(group))
     return `${hostRule} && (Path(\`${path}\`) || PathPrefix(\`${path}/\`))`;
   // Many applications take these spellings for the same path, so they must not reach a shorter route that is open.
   const slash = "(/|%2f|%5c|\\\\)";
   const pattern = path.replace(/[.+]/g, "\\$&").replaceAll("/", `(;[^/]*)?${slash}+`);
   return `${hostRule} && PathRegexp(\`(?i)^${pattern}($|;|${slash})\`)`;
-}
-
-/** With `skipped`, the client is the last address in `X-Forwarded-For` that is not one of those. */
-function addMiddlewares(
-  { allow, id, redirect, users }: RouterGroup,
-  skipped: readonly string[],
-  middlewares: Section,
-): readonly string[] {
-  const own: Section = {};
-  if (allow !== undefined) {
-    const strategy = skipped.length > 0 && { ipStrategy: { excludedIPs: skipped } };
-    own[`${id}-allow-${skipped.length}`] = { ipAllowList: { sourceRange: allow, ...strategy } };
-  }
-  if (users.length > 0) own[`${id}-auth`] = { basicAuth: { users, realm: "restricted" } };
-  if (redirect !== undefined) {
-    const regex = "^https?://[^/:]+((:[0-9]+)?/.*)$";
-    const replacement = `https://${redirect}\${1}`;
-    own[`${id}-redirect`] = { redirectRegex: { regex, replacement, permanent: true } };
-  }
-  Object.assign(middlewares, own);
-  return [...Object.keys(own), "retry"];
 }

@@ -24,7 +24,6 @@ import {
   routesOf,
 } from "@swarmkit/spec/gateway";
 import { inForce } from "@swarmkit/spec/in-force";
-import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import { parseMessage } from "@swarmkit/spec/records";
 import { compareTimestamps } from "../lib/time.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -58,12 +57,15 @@ export function findLastSettings(view: ReadView): ProxySettings | undefined {
   return text ? parseMessage("ProxySettings", text) : undefined;
 }
 
-/** Returns the nodes with a proxy that run a release without route options. */
-export function listOlderGatewayNodes(view: ReadView): readonly Node[] {
+/** Returns the nodes with a proxy whose release lacks a feature. */
+export function listOlderGatewayNodes(
+  view: ReadView,
+  supports: (node: Node) => boolean,
+): readonly Node[] {
   const serviceId = findGateway(view)?.id ?? "";
   const proxies = view.find("task", { by: "service", serviceId }).filter(isWanted);
   const nodes = new Set(proxies.flatMap(({ nodeId }) => view.get("node", nodeId) ?? []));
-  return [...nodes].filter((node) => node.description && !supportsRouteOptions(node));
+  return [...nodes].filter((node) => node.description && !supports(node));
 }
 
 /** Call this when a service is removed. The gateway's settings outlive it, so that disabling it loses nothing. */

@@ -1,6 +1,7 @@
 // The DNS zone that `--listen-dns` serves, as a function of the store.
 import type { Service } from "@swarmkit/proto/types";
 import { isIpv6 } from "@swarmkit/spec/addresses";
+import { wildcardOf } from "@swarmkit/spec/gateway";
 import { findGateway, listRoutes } from "../records/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { findHosts, findPortTargets, type Host, type PortTarget } from "./port-targets.ts";
@@ -68,7 +69,8 @@ export function buildZone(view: ReadView, { index, nodeId, origin }: ZoneSource)
   ]);
   return {
     soa,
-    find(name) {
+    find(asked) {
+      const name = names.has(asked) ? asked : wildcardOf(asked);
       const records = names.get(name)?.();
       if (records !== undefined) names.set(name, () => records);
       return records;

@@ -252,6 +252,42 @@ describe("hosts that others depend on", () => {
     );
   });
 
+  test.each([
+    ["*.a.test", "", "", "*.a.test", undefined],
+    ["*.a.test", "", "", "*.x.a.test", undefined],
+    ["*.a.test", "x.a.test", "y.a.test:80", "*.a.test", undefined],
+    ["*.x.a.test", "*.a.test", "", "*.x.a.test", undefined],
+    ["a.test", "", "", "*.a.test", "is not granted"],
+    ["*.x.a.test", "", "", "*.a.test", "is not granted"],
+    ["*.a.test", "*.a.test", "", "*.a.test", "have a grant for it"],
+    ["*.a.test", "*.x.a.test", "", "*.x.a.test", "have a grant for it"],
+    ["*.a.test", "", "*.a.test:80", "*.a.test/login", "other stacks use"],
+    ["*.a.test", "", "*.a.test:80", "x.a.test", "a grant of its own"],
+    ["x.a.test", "", "*.a.test:80", "x.a.test", undefined],
+    [
+      "*.a.test",
+      "",
+      "b.test:80 forward-auth=x.a.test/check",
+      "x.a.test/check",
+      "a grant of its own",
+    ],
+  ])(
+    "with the grant %s, another stack's grant %j and its route %j, %s gets: %s",
+    async (grant, foreign, served, route, refusal) => {
+      enableGateway("isolated");
+      world.change((tx) =>
+        putRecord(tx, userRecords, "other", { stacks: "blog", routes: foreign }),
+      );
+      if (served !== "") await createAsRoot(aStackService("blog", "web", routing(served)));
+      const spec = aStackService("shop", "web", routing(`${route}:80`));
+      const created = create({ ...ci, routes: [grant] }, spec);
+      if (refusal === undefined) await expect(created).resolves.toBeDefined();
+      else await expect(created).rejects.toThrow(refusal);
+    },
+  );
+});
+
+describe("the web UI's host", () => {
   test("neither a grant nor root opens the host of the web UI", async () => {
     enableGateway("isolated");
     const { labels } = routing("ops.example.com:80").annotations;

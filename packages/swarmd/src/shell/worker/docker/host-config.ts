@@ -1,4 +1,5 @@
 import type { ContainerSpec, Privileges, ResourceRequirements, Task } from "@swarmkit/proto/types";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { HostConfig, MountSettings } from "dockerode";
 import type { TaskFile } from "../executor/port.ts";
 import { toFileBinds, toFileMounts, toMounts, toTmpfs } from "./mounts.ts";
@@ -19,7 +20,7 @@ export function toHostConfig(
   return {
     ...toResources(task.spec.resources),
     ...toProcessOptions(container),
-    ...toMountOptions(container, needsLabels ? [] : toFileMounts(task, files)),
+    ...toMountOptions(task, container, needsLabels ? [] : toFileMounts(task, files)),
     ...(needsLabels && { Binds: toFileBinds(task, files) }),
     ...toNameResolution(container),
     ...toSecurity(container),
@@ -62,11 +63,17 @@ function toProcessOptions(container: ContainerSpec): HostConfig {
 }
 
 function toMountOptions(
+  task: Task,
   container: ContainerSpec,
   fileMounts: readonly MountSettings[],
 ): HostConfig {
   const mounts = [...toMounts(container.mounts), ...fileMounts];
-  const tmpfs = toTmpfs(container.mounts);
+  // The proxy's file system is read-only, but `body-limit` buffers in temporary files.
+  const needsTmp = isGatewayTask(task) && container.mounts.every(({ target }) => target !== "/tmp");
+  const tmpfs = {
+    ...toTmpfs(container.mounts),
+    ...(needsTmp && { "/tmp": "size=256m,mode=1777" }),
+  };
   return {
     ...(mounts.length > 0 && { Mounts: mounts }),
     ...(Object.keys(tmpfs).length > 0 && { Tmpfs: tmpfs }),

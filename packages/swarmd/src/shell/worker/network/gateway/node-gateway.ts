@@ -17,11 +17,12 @@ import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toClientScript } from "../../../../core/gateway/client-rules.ts";
 import { disconnectScript } from "../../../../core/gateway/disconnect-rules.ts";
 import {
+  formatProxyConfig,
   revisionHeader,
   revisionHost,
   toProxyConfig,
 } from "../../../../core/gateway/proxy-config.ts";
-import { withFailover } from "../../../../core/gateway/proxy-failover.ts";
+import { isOlderProxy, withFailover } from "../../../../core/gateway/proxy-failover.ts";
 import { isEqual } from "../../../../core/lib/equal.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { bare } from "../../../../core/network/addresses.ts";
@@ -259,9 +260,11 @@ export class NodeGateway {
   }
 
   #render(
-    { canaries, certificates, networkId, routes, routesWithOptions }: GatewayMessage,
+    message: GatewayMessage,
     task: Task,
   ): { readonly revision: string; readonly text: string } {
+    const { canaries, certificates, networkId, reservedHosts } = message;
+    const image = task.spec.container?.image ?? "";
     this.#fallback ??= createFallback();
     const backendsOf = ({ serviceId, ...route }: GatewayRoute): readonly Backend[] => {
       const active = this.#options.map.backendsOf(networkId, serviceId);
@@ -274,10 +277,13 @@ export class NodeGateway {
         canaries.find((canary) => canary.serviceId === serviceId),
       );
     };
-    // No route can contain this text.
-    const placeholder = "<revision>";
+    // No route can contain this text, because it is not ASCII.
+    const placeholder = "«revision»";
     const config = toProxyConfig({
-      routes: [...routes, ...routesWithOptions],
+      routes: [...message.routes, ...message.routesWithOptions, ...message.extendedRoutes],
+      reservedHosts,
+      seed: createHash("sha256").update(task.nodeId).digest().readUInt16BE(),
+      isOlder: isOlderProxy(image),
       trustedProxies: readSiteSettings(task.spec.container?.args ?? []).trustedProxies,
       backendsOf,
       certificates,
@@ -286,7 +292,7 @@ export class NodeGateway {
       responders: chooseResponders(this.#options.map, { ...task, networkId }),
       revision: placeholder,
     });
-    const draft = JSON.stringify(withFailover(config, task.spec.container?.image ?? ""));
+    const draft = formatProxyConfig(withFailover(config, image));
     const revision = createHash("sha256").update(draft).digest("hex").slice(0, 16);
     return { revision, text: draft.replace(placeholder, revision) };
   }
