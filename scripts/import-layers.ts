@@ -437,7 +437,7 @@ export const layers: readonly Layer[] = [
   cli("client"),
   cli("local"),
   withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
-  withPackage(cli("client/oidc"), "openid-client"),
+  withPackage(cli("client/oidc", "client"), "openid-client"),
   cli("client/ssh", "client"),
   cli("client/failover", "client", "client/ssh"),
   cli("client/contexts", "client", "local", "client/ssh", "client/failover"),

@@ -93,6 +93,12 @@ const world: World = {
       const { readPackage } = await import("./hosts/execute/host-package.ts");
       return await readPackage(path);
     },
+    openRelease: async (source) => {
+      const { openRelease } = await import("./hosts/execute/served-release.ts");
+      const { signal } = interruption;
+      const program = process.argv[1] ?? "";
+      return await openRelease(source, { program, environment: process.env, signal });
+    },
     findOwnPackages: async () => {
       const { findOwnPackages } = await import("./hosts/execute/host-package.ts");
       return await findOwnPackages(process.argv[1] ?? "");

@@ -11,6 +11,7 @@ export type InputKind =
   | "package"
   | "pem"
   | "recovery-kit"
+  | "release-metadata"
   | "seccomp"
   | "secret"
   | "token";
@@ -36,6 +37,7 @@ export const inputLimits: Readonly<Record<InputKind, InputLimit>> = {
   package: atMost(512 * mebibyte, "a package"),
   pem: atMost(1000 * 1024, "a certificate or key file"),
   "recovery-kit": atMost(mebibyte, "a recovery kit"),
+  "release-metadata": atMost(mebibyte, "a release's key, checksums or signature"),
   seccomp: atMost(textBytesMax, "a seccomp profile"),
   secret: storedInSwarm(secretBytesLimit, "a secret"),
   token: atMost(mebibyte, "an ID token"),

@@ -18,7 +18,8 @@ import { confirmPreparation, prepareHosts } from "../hosts/execute/prepare-hosts
 import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
 import { Progress } from "../hosts/execute/progress.ts";
 import { loadKit, recoverSwarm } from "../hosts/execute/recover-swarm.ts";
-import { findFollowUp } from "../hosts/execute/release-checks.ts";
+import { describeOldClient, findFollowUp } from "../hosts/execute/release-checks.ts";
+import { checkInterruption } from "../hosts/execute/survey-hosts.ts";
 import { UpRun } from "../hosts/execute/up-run.ts";
 import { isLocal, type Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
@@ -31,9 +32,12 @@ import {
   defineCommand,
   type FlagValues,
 } from "../operations/command/define-command.ts";
+import type { ServedRelease } from "../operations/command/host-access.ts";
 
 interface Flags extends RecoveryFlags, InventoryFlag {
   readonly package: readonly string[];
+  readonly release: string;
+  readonly releaseKey: string;
   readonly managers: number;
   readonly role: Role;
   readonly setting: readonly string[];
@@ -69,6 +73,13 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
         ".deb or .tar.gz release to install, one per CPU architecture (default: this release)",
       commas: noComma,
       parse: parseTexts,
+    },
+    release: textFlag("url|latest", "download and verify the packages from this release directory"),
+    releaseKey: {
+      kind: "value",
+      placeholder: "file",
+      summary: "binary OpenPGP key that signs --release (default: this release's key)",
+      parse: parseName,
     },
     managers: choiceFlag("number of managers (default 3 with three or more hosts)", {
       1: 1,
@@ -137,6 +148,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       isDrill: flags.drill === true,
       keepsData: flags.keepData === true,
     });
+    const served = await openRelease(context, flags);
     // The command line takes precedence over the inventory.
     const wanted = (await loadHosts(context, more, flags)).map((host) => ({
       ...host,
@@ -148,6 +160,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       wanted,
       managerCount,
       packages,
+      served,
       upgrades: flags.upgrade === true,
       ignoresContext: flags.newSwarm === true || kit !== undefined,
       kit,
@@ -155,11 +168,30 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     });
     const { plan, releases } = prepared;
     if (flags.local === true) refuseImplicitJoin(plan);
-    if (flags.dryRun !== true) return await carryOut(context, runner, prepared, flags);
+    if (flags.dryRun !== true) {
+      await carryOut(context, runner, prepared, flags);
+      return context.tell(served ? describeOldClient(served, prepared) : "");
+    }
     await chooseDefaults(context, prepared, flags, false);
     context.write(formatPlan(plan, context.widthMax, releases));
   },
 });
+
+async function openRelease(
+  context: CommandContext,
+  { package: packages = [], release, releaseKey }: FlagValues<Flags>,
+): Promise<ServedRelease | undefined> {
+  if (release === undefined) {
+    if (releaseKey === undefined) return undefined;
+    throw usageError("cannot use --release-key", "it applies only to --release", "add --release");
+  }
+  if (packages.length > 0)
+    throw usageError("cannot use --release", "--package also names a release", "omit one of them");
+  const url = release === "latest" ? undefined : release;
+  const key =
+    releaseKey === undefined ? undefined : await context.readInput(releaseKey, "release-metadata");
+  return await context.hosts.openRelease({ url, key }).finally(() => checkInterruption(context));
+}
 
 /** The address pool flags are Docker's spelling of two settings. */
 function listSettings(flags: FlagValues<Flags>): readonly string[] {

@@ -38,6 +38,7 @@ export const noHosts: HostAccess = {
   }),
   tryManager: async () => undefined,
   readPackage: async () => aPackage(),
+  openRelease: async ({ url = "" }) => ({ url, version: "0.3.0", packages: [] }),
   findOwnPackages: async () => [],
 };
 

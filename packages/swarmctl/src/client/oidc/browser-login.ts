@@ -5,8 +5,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { LoginProvider } from "@swarmkit/proto/types";
 import { parseRedirect } from "@swarmkit/spec/access";
+import type { Environment } from "../https-request.ts";
 import type { LoginProof } from "./code-flow.ts";
-import type { Environment } from "./send.ts";
 
 export interface BrowserLoginOptions {
   readonly provider: LoginProvider;

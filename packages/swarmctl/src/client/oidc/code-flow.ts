@@ -3,7 +3,8 @@
 import type { LoginProvider, LoginRequest } from "@swarmkit/proto/types";
 import { isSameIssuer } from "@swarmkit/spec/access";
 import * as oidc from "openid-client";
-import { checkSecure, type Environment, send } from "./send.ts";
+import type { Environment } from "../https-request.ts";
+import { checkSecure, send } from "./send.ts";
 
 /** The provider's tokens, or a code if only the leader has the client's secret. */
 export type LoginProof = Partial<Pick<LoginRequest, "accessToken" | "code" | "idToken">>;

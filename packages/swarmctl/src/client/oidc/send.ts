@@ -1,18 +1,7 @@
-// Requests to providers, with the system's CAs and through `HTTPS_PROXY`. `fetch` has no option for either.
-import type { IncomingMessage } from "node:http";
-import { Agent, request } from "node:https";
-import { getCACertificates } from "node:tls";
+// Requests to providers.
 import { isSecureUrl } from "@swarmkit/spec/access";
 import { readWithinLimit } from "../../base/input-limits.ts";
-
-export type Environment = Readonly<Record<string, string | undefined>>;
-
-interface SendOptions {
-  readonly method: string;
-  readonly headers: Record<string, string>;
-  readonly body?: { toString(): string } | null | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
+import { type Environment, requestHttps, type SendOptions } from "../https-request.ts";
 
 export function checkSecure(url: string): void {
   if (!isSecureUrl(url)) throw new Error("the provider has an endpoint that does not use HTTPS");
@@ -27,39 +16,10 @@ export async function send(
 ): Promise<Response> {
   checkSecure(url);
   if (url.startsWith("http:")) return await fetch(url, options as RequestInit);
-  const { body, headers, method, signal } = options;
-  const roots = ca || [...getCACertificates("default"), ...getCACertificates("system")];
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const agent = createAgent(environment, signal);
-    request(url, { agent, ca: roots, headers, method, signal }, resolve)
-      .on("error", reject)
-      .end(body?.toString());
-  }).catch(hideProxy);
+  const response = await requestHttps(url, options, environment, ca);
   const init = {
     status: response.statusCode ?? 0,
     headers: { "content-type": response.headers["content-type"] ?? "" },
   };
   return new Response(Buffer.from(await readWithinLimit(response, "token")), init);
-}
-
-function createAgent(environment: Environment, signal: AbortSignal | undefined): Agent {
-  const read = (name: string): string =>
-    environment[name.toLowerCase()]?.trim() || environment[name]?.trim() || "";
-  const proxy = read("HTTPS_PROXY").replace(/^(?!.*:\/\/)(?=.)/, "http://");
-  const agent = new Agent({ proxyEnv: { HTTPS_PROXY: proxy, NO_PROXY: read("NO_PROXY") } });
-  const connect = agent.createConnection.bind(agent);
-  // Node.js neither handles a reset after a refused CONNECT, which would end the process, nor aborts a pending CONNECT.
-  agent.createConnection = (...parameters) => {
-    const socket = connect(...parameters)?.on("error", () => {});
-    signal?.addEventListener("abort", () => socket?.destroy(signal.reason));
-    return socket;
-  };
-  return agent;
-}
-
-/** Node.js repeats the proxy's URL with its password, and visitors of the web UI see the message. */
-function hideProxy(error: NodeJS.ErrnoException & { readonly statusCode?: number }): never {
-  if (!error.code?.startsWith("ERR_PROXY_")) throw error;
-  const status = error.statusCode ? ` with HTTP status ${error.statusCode}` : "";
-  throw new Error(`the connection through HTTPS_PROXY failed${status}`);
 }

@@ -16,7 +16,13 @@ import { readContents } from "./package-contents.ts";
 const architectures: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
 
 /** Throws CliError if the file is not a release package. */
-export async function readPackage(path: string): Promise<HostPackage> {
+export function readPackage(path: string): Promise<HostPackage> {
+  return toPackage(path, async () =>
+    Buffer.from(await readWithinLimit(createReadStream(path), "package")),
+  );
+}
+
+export async function toPackage(path: string, read: () => Promise<Buffer>): Promise<HostPackage> {
   const name = basename(path);
   const [, architecture, format] = /[-_](amd64|arm64)\.(deb|tar\.gz)$/.exec(name) ?? [];
   const what = `cannot use ${path}`;
@@ -29,7 +35,7 @@ export async function readPackage(path: string): Promise<HostPackage> {
     });
   }
   try {
-    const bytes = Buffer.from(await readWithinLimit(createReadStream(path), "package"));
+    const bytes = await read();
     const { files, packageVersion } = await readContents(bytes, format as PackageFormat);
     const named = /[-_](\d+\.\d+[\w.+~-]*?)(?:-linux)?[-_]a(?:md|rm)64\./.exec(name)?.[1];
     return {

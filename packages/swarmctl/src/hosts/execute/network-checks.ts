@@ -61,8 +61,7 @@ export async function checkNetworks(
   if (warning === undefined && plan.pools.size === 0) return [];
   const exists = nodes.length > 0 || plan.kit !== undefined;
   const cluster = exists ? await orWarn(context, swarm.loadCluster()) : undefined;
-  const isClosed = ({ host: { facts } }: HostPlan): boolean =>
-    facts.firewall !== undefined && !(plan.isPrepared && facts.firewall.program === "ufw");
+  const isClosed = ({ host }: HostPlan) => host.facts.firewall && !host.hasTunnelRule;
   const first = plan.hosts.some(isClosed) ? openTunnelFirst : "";
   if (warning !== undefined && !encryptsNetworks(cluster?.spec))
     context.tell(
@@ -126,7 +125,7 @@ function describeUnlistedFirewalls({ nodes, plan }: Omit<NetworkPlan, "swarm">):
     .map(([areManagers, alike]) => {
       const names = toPrintable(nameSome(alike.map(nodeName)));
       const ports = areManagers ? ["4242/tcp", "4789/udp"] : ["4789/udp"];
-      return `Note: cannot check the firewall of ${names}. If ${program} is active there, ${program === "ufw" ? "list every node in this command and add --prepare-hosts, or " : ""}run this on ${names}:\n  ${openPorts(facts, ports, sources)}\n`;
+      return `Note: cannot check the firewall of ${names}. If ${program} is active there, ${program === "ufw" ? "list every node (this host with --local) and add --prepare-hosts, or " : ""}run this on ${names}:\n  ${openPorts(facts, ports, sources)}\n`;
     })
     .join("");
 }

@@ -50,7 +50,7 @@ export async function prepareHosts(
   throw new CliError("failed", {
     what: "the hosts are not ready",
     why: "their preparation was started, but no swarmd was changed",
-    remedy: "fix the errors above, then run the command again",
+    remedy: "fix the errors above and run the command again, or add --prepare-hosts=false",
   });
 }
 

@@ -7,7 +7,7 @@ import { CliError, formatError } from "../../base/errors.ts";
 import { inTurns } from "../../base/in-turns.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
-import type { HostPackage, Release } from "../../operations/command/host-access.ts";
+import type { HostPackage, Release, ServedRelease } from "../../operations/command/host-access.ts";
 import { checkInstalledFiles } from "../doctor/check-installation.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
@@ -36,7 +36,7 @@ import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import { checkNetworks, warnOfFirewalls } from "./network-checks.ts";
 import type { Progress } from "./progress.ts";
-import { checkDowngrade } from "./release-checks.ts";
+import { checkDowngrade, downloadRelease } from "./release-checks.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
 import { ManagerHosts, type SwarmAccess } from "./swarm-access.ts";
 import type { UpRunOptions } from "./up-run.ts";
@@ -46,6 +46,8 @@ export interface UpRequest {
   readonly managerCount: number | undefined;
   /** Paths of release packages. */
   readonly packages: readonly string[];
+  /** Takes the place of `packages`. */
+  readonly served: ServedRelease | undefined;
   /** Whether to bring every host to the same release. */
   readonly upgrades: boolean;
   /** Whether hosts outside any swarm initialize a new one even though a context is in use. */
@@ -67,7 +69,7 @@ export async function prepareUp(
   runner: HostRunner,
   request: UpRequest,
 ): Promise<PreparedUp> {
-  const { ignoresContext, kit, wanted } = request;
+  const { ignoresContext, kit, served, upgrades, wanted } = request;
   const { progress } = runner;
   // Report an invalid package before contacting what may be a hundred hosts.
   const given = await Promise.all(request.packages.map((path) => context.hosts.readPackage(path)));
@@ -89,7 +91,7 @@ export async function prepareUp(
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
-  const { upgrades } = request;
+  if (served) given.push(...(await downloadRelease(context, served, { hosts, nodes })));
   const releases = await planReleases(context, plan, { given, nodes, upgrades });
   const obstacles = [
     ...unreached,

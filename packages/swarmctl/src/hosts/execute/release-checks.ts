@@ -1,16 +1,68 @@
 // Checks what a change of release means for the swarm's settings.
 
+import type { Node } from "@swarmkit/proto/types";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { toSwarmState } from "@swarmkit/spec/swarm-state";
+import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
+import { CliError } from "../../base/errors.ts";
+import { version as ownVersion } from "../../base/version.ts";
 import { describeOutdatedSettings } from "../../format/gateway.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
+import type { HostPackage, ServedRelease } from "../../operations/command/host-access.ts";
+import { isLocal } from "../up/desired-host.ts";
 import { findDowngradeObstacles } from "../up/downgrade.ts";
+import { preferredFormat } from "../up/plan-release.ts";
 import type { Obstacle } from "../up/preflight.ts";
+import type { SurveyedHost } from "../up/survey.ts";
 import { isDowngrade } from "../up/versions.ts";
 import { HostError } from "./host-error.ts";
+import { checkInterruption } from "./survey-hosts.ts";
 import type { UpRunOptions } from "./up-run.ts";
 
 type Change = Pick<UpRunOptions, "releases" | "swarm">;
+
+/** Downloads the packages that the hosts need. Throws CliError. */
+export async function downloadRelease(
+  context: CommandContext,
+  { packages, url, version }: ServedRelease,
+  { hosts, nodes }: { readonly hosts: readonly SurveyedHost[]; readonly nodes: readonly Node[] },
+): Promise<readonly HostPackage[]> {
+  const what = `cannot use the release at ${url}`;
+  // An old release keeps its valid signature, so anyone who controls the server could offer it.
+  const newer = [
+    ...hosts.map(({ facts }) => facts.installation?.version ?? facts.swarmdVersion),
+    ...nodes.map(swarmdVersionOf),
+  ].find((present) => isDowngrade(present || undefined, version));
+  if (newer !== undefined) {
+    const why = `it is ${version}, and a host already has ${toPrintable(newer)}`;
+    const remedy = "to downgrade, download the release's files and pass them with --package";
+    throw new CliError("failed", { what, why, remedy });
+  }
+  const needed = hosts.map((host) => {
+    const [{ architecture }, format] = [host.facts, preferredFormat(host)];
+    const found = packages.find((it) => it.architecture === architecture && it.format === format);
+    if (found !== undefined) return found;
+    const why = `it has no .${format} file for ${architecture}, which ${host.wanted.name} needs`;
+    throw new CliError("failed", { what, why, remedy: "omit that host, or use --package" });
+  });
+  const given: HostPackage[] = [];
+  for (const { download, name } of new Set(needed)) {
+    context.tell(`Downloading ${url}/${name}\n`);
+    given.push(await download().finally(() => checkInterruption(context)));
+  }
+  return given;
+}
+
+/** Tells how to upgrade a swarmctl that the run has left behind the swarm. */
+export function describeOldClient({ url, version }: ServedRelease, { releases }: Change): string {
+  const isReplaced = [...releases].some(
+    ([{ host }, { after }]) => isLocal(host.wanted) && !isDowngrade(version, after),
+  );
+  if (isReplaced || !isDowngrade(version, ownVersion)) return "";
+  const command = `curl -fsSL ${formatShellLine([`${url}/install.sh`])} | sh -s -- --client-only`;
+  return `Note: this swarmctl is still ${ownVersion}. Install ${version} here in the same way as before, or on Linux run:\n  ${command}\n`;
+}
 
 /** Warns of any downgrade, and returns the reasons to refuse it. */
 export async function checkDowngrade(

@@ -10,24 +10,8 @@ import type { HostPlan, UpPlan } from "./plan.ts";
 import { groupSetting } from "./plan-access.ts";
 import { findDataPath } from "./plan-settings.ts";
 import { needsEngine } from "./preflight.ts";
+import type { Preparation } from "./preparation-steps.ts";
 import { readSettings } from "./settings-file.ts";
-
-export interface NodeRule {
-  readonly source: string;
-  readonly protocol: "tcp" | "udp";
-  /** Separated by commas. */
-  readonly ports: string;
-}
-
-export interface Preparation {
-  readonly installsEngine: boolean;
-  /** The user who gets access to the new engine. */
-  readonly engineUser: string | undefined;
-  /** Debian's package names. */
-  readonly tools: readonly string[];
-  readonly nodeRules: readonly NodeRule[];
-  readonly opensGateway: boolean;
-}
 
 interface Peer {
   readonly address: string;
@@ -44,7 +28,7 @@ export function withPreparations(plan: UpPlan, nodes: readonly Node[]): UpPlan {
       .map((node) => ({ address: addressOf(node), dataPath: dataPathAddressOf(node) })),
   ];
   const hosts = plan.hosts.map((host, index) => prepare(host, peers.toSpliced(index, 1)));
-  return { ...plan, hosts, isPrepared: true };
+  return { ...plan, hosts };
 }
 
 function prepare(plan: HostPlan, peers: readonly Peer[]): HostPlan {
@@ -88,7 +72,8 @@ function prepare(plan: HostPlan, peers: readonly Peer[]): HostPlan {
     ...(installs && { missingPrograms: [], hasRsync: true }),
     ...(firewall?.program === "ufw" && { firewall: { ...firewall, closedPorts: [] } }),
   };
-  return { ...plan, preparation, host: { ...host, facts } };
+  const hasTunnelRule = host.hasTunnelRule || preparation.nodeRules.length > 0;
+  return { ...plan, preparation, host: { ...host, facts, hasTunnelRule } };
 }
 
 /** Identical preparations are shown once, with all the hosts that they apply to. */

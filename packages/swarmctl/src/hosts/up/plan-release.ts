@@ -68,15 +68,16 @@ export function needsLibatomic(plan: HostPlan, release: ReleasePlan | undefined)
 }
 
 /** Given both formats, a host keeps the way in which it was installed. */
-function choosePackage(
-  { facts }: SurveyedHost,
-  { given, own }: ReleaseInput,
-): HostPackage | undefined {
-  const { architecture, hasDpkg, installation } = facts;
+export function preferredFormat({ facts: { hasDpkg, installation } }: SurveyedHost): PackageFormat {
   const usesDpkg = installation === undefined ? hasDpkg : installation.packageVersion !== undefined;
+  return usesDpkg ? "deb" : "tar.gz";
+}
+
+function choosePackage(host: SurveyedHost, { given, own }: ReleaseInput): HostPackage | undefined {
+  const { architecture } = host.facts;
   const fitting = given.filter((offered) => offered.architecture === architecture);
   return (
-    fitting.findLast(({ format }) => format === (usesDpkg ? "deb" : "tar.gz")) ??
+    fitting.findLast(({ format }) => format === preferredFormat(host)) ??
     fitting.at(-1) ??
     own.find((offered) => offered.architecture === architecture)
   );

@@ -3,9 +3,9 @@ import type { Node } from "@swarmkit/proto/types";
 import { chooseManagers } from "./choose-managers.ts";
 import { isLocal, type Role, type Settings } from "./desired-host.ts";
 import { withAccess } from "./plan-access.ts";
-import type { Preparation } from "./plan-preparation.ts";
 import { findPoolSettings, planSettings } from "./plan-settings.ts";
 import { findSwarmId } from "./preflight.ts";
+import type { Preparation } from "./preparation-steps.ts";
 import type { RecoveryKit } from "./restore.ts";
 import type { SettingsEdit } from "./settings-file.ts";
 import { isManagerNow, type SurveyedHost } from "./survey.ts";
@@ -41,8 +41,6 @@ export interface UpPlan {
   readonly hosts: readonly HostPlan[];
   /** The settings for the address pools of a new swarm. */
   readonly pools: Settings;
-  /** Whether every host that needs a preparation has one. */
-  readonly isPrepared?: boolean;
   /** Set if the swarm is being recovered. */
   readonly kit?: RecoveryKit | undefined;
 }

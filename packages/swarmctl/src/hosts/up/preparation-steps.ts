@@ -3,8 +3,24 @@
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { engineMark, takeLockScript } from "./host-files.ts";
 import { beginPackagesScript } from "./package-step.ts";
-import type { Preparation } from "./plan-preparation.ts";
 import { beginScript, dpkgFunction, type Step } from "./steps.ts";
+
+interface NodeRule {
+  readonly source: string;
+  readonly protocol: "tcp" | "udp";
+  /** Separated by commas. */
+  readonly ports: string;
+}
+
+export interface Preparation {
+  readonly installsEngine: boolean;
+  /** The user who gets access to the new engine. */
+  readonly engineUser: string | undefined;
+  /** Debian's package names. */
+  readonly tools: readonly string[];
+  readonly nodeRules: readonly NodeRule[];
+  readonly opensGateway: boolean;
+}
 
 /**
  * Defines `find_other_engine`, which prints what docker.io would replace, conflict with or take over, and

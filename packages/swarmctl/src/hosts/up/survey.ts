@@ -129,6 +129,8 @@ export interface SurveyedHost {
   readonly isEngineUnfinished: boolean;
   /** Whether a program listens on port 80 or 443. */
   readonly usesWebPorts: boolean;
+  /** Whether ufw has a rule for the WireGuard interface. */
+  readonly hasTunnelRule: boolean;
   readonly supportsKits: boolean;
   /** Whether `up --restore` has created the host's state. */
   readonly isFromKit: boolean;
@@ -180,6 +182,7 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     otherEngine: all("up-other-engine")[0],
     isEngineUnfinished: has("up-engine-unfinished"),
     usesWebPorts: has("up-web-ports"),
+    hasTunnelRule: all("ufw").some((line) => line.includes(" on sk-wg ")),
     supportsKits: has("up-supports-kits"),
     isFromKit: restore.includes('"done"'),
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,

@@ -23,6 +23,24 @@ export interface HostPackage {
   load(context: { readonly signal: AbortSignal; tell(text: string): void }): Promise<Uint8Array>;
 }
 
+/** What is undefined comes from the release that this swarmctl belongs to. */
+export interface ReleaseSource {
+  readonly url: string | undefined;
+  /** A binary OpenPGP keyring. */
+  readonly key: Uint8Array | undefined;
+}
+
+/** A release directory whose checksums have a valid signature. */
+export interface ServedRelease {
+  readonly url: string;
+  readonly version: string;
+  readonly packages: readonly (Pick<HostPackage, "architecture" | "format"> & {
+    readonly name: string;
+    /** Throws CliError unless the file matches its checksum. */
+    download(): Promise<HostPackage>;
+  })[];
+}
+
 export interface LocalHost {
   readonly name: string;
   /** Whether `up --local` has made this host a manager. */
@@ -41,6 +59,8 @@ export interface HostAccess {
   tryManager(place: FarPlace): Promise<void>;
   /** Throws CliError if the file is not a release package. */
   readPackage(path: string): Promise<HostPackage>;
+  /** Throws CliError. */
+  openRelease(source: ReleaseSource): Promise<ServedRelease>;
   /** Returns at most one package per architecture, and none if this swarmctl was not installed from a release. */
   findOwnPackages(): Promise<readonly HostPackage[]>;
 }
