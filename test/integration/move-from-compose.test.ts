@@ -17,6 +17,8 @@ const timeout = 400_000;
 const page = readFileSync("docs/how-to/move-from-compose.md", "utf8");
 const [takeOver, addHosts, deployAgain, ...untested] = page.match(/(?<=```sh\n)[^`]*/g);
 
+const prepare = { "password for": sudoPassword, "Prepare the hosts?": "y" };
+
 let notes: Notes;
 let servers: UsedServers;
 let bystander: string;
@@ -69,18 +71,21 @@ async function upAndDown(): Promise<void> {
     status: 1,
     stderr: expect.stringContaining("sudo swarmctl up --local"),
   });
-  await servers.type("swarmctl up --local", { "password for": sudoPassword });
+  const rules = await servers.mustRun("sudo ufw status");
+  await servers.type("swarmctl up --local", prepare);
+  expect(await servers.mustRun("sudo ufw status")).toMatch(/^80,443\/tcp .*# swarmkit$/m);
   expect(await servers.mustRun("swarmctl cluster ls --format json")).toContain('defaults":"safe"');
   await servers.mustRun("sudo swarmctl down --local --purge --yes");
   const left = "ls -d /etc/swarmkit /var/lib/swarmd /run/netns/sk-*; systemctl is-enabled swarmd";
   expect((await servers.run(`set +e; ${left}`)).stdout).toBe("disabled\n");
+  expect(await servers.mustRun("sudo ufw status")).toBe(rules);
   expect(await describeBystander()).toBe(bystander);
 }
 
 async function upLocal(): Promise<void> {
   let output = "";
   await notes.writeDuring(async () => {
-    const answers = { "password for": sudoPassword, "start the stack?": "y" };
+    const answers = { ...prepare, "start the stack?": "y" };
     output = await servers.type(`cd notes; ${takeOver}`, answers);
   });
   expect(output).toMatch(/group alice \(alice\).*root access.*Next step: swarmctl node ls/s);
@@ -124,11 +129,14 @@ async function grow(): Promise<void> {
     "srv3",
   );
 
-  const output = await servers.type(addHosts, {
+  const output = await servers.type(`${addHosts.trim()} --prepare-hosts`, {
     "password for": sudoPassword,
   });
   expect(output).toContain("3 hosts ready");
   expect(output).not.toContain("Warning: srv");
+  expect(await servers.mustRun("sudo ufw status")).toMatch(
+    /^51821\/udp +ALLOW +192.* # swarmkit$/m,
+  );
   for (const name of serverNames) await notes.awaitWrite(name);
   expect(await describeBystander()).toBe(bystander);
 }
