@@ -77,7 +77,7 @@ download() {
   if has curl; then
     curl -fsSL --connect-timeout 30 --speed-limit 1 --speed-time 60 -o "$work/$2" "$1/$2"
   else
-    wget -nv --timeout=60 --tries=1 -O "$work/$2" "$1/$2"
+    wget -nv --timeout=60 --tries=1 -O "$work/$2" "$1/$2" 2>"$work/log" || ! cat "$work/log" >&2
   fi || fail "cannot download $2; check the network and the proxy settings, then repeat this command"
 }
 
@@ -122,7 +122,7 @@ build_checkout() {
   # pnpm ignores npm's environment variables, so the registry goes into the file that both read.
   home=$(getent passwd "${SUDO_USER:-}" | cut -d : -f 6)
   npmrc=$work/home/.npmrc
-  (umask 077 && { cat "${home:-${HOME:-}}/.npmrc" 2>/dev/null || true; } >"$npmrc")
+  cat "${home:-${HOME:-}}/.npmrc" >"$npmrc" 2>/dev/null || true
   registry=${npm_config_registry:-${NPM_CONFIG_REGISTRY:-$(sed -n 's/^registry *= *//p' "$npmrc" | tail -n 1)}}
   printf '\nregistry=%s\n' "${registry:=https://registry.npmjs.org}" >>"$npmrc"
   proxy=${https_proxy:-${HTTPS_PROXY:-${npm_config_https_proxy:-${npm_config_proxy:-}}}}
@@ -166,12 +166,17 @@ is_node() {
 # Succeeds if this node comes from an interrupted run. The marker alone may be stale: the swarm must also be unused.
 is_unfinished() {
   [ -e "$state/unfinished" ] && [ -x "$prefix/bin/swarmctl" ] || return 1
-  systemctl --quiet is-enabled swarmd.service || ! systemctl --quiet is-active swarmd.service || return 1
-  systemctl --quiet is-enabled swarmd.service || return 0
+  # "up" enables the unit before the first start, and disables it if that start fails.
+  if ! systemctl --quiet is-enabled swarmd.service; then
+    systemctl --quiet is-active swarmd.service && return 1
+    return 0
+  fi
   $dry_run || systemctl start swarmd.service || return 1
   set -- "$prefix/bin/swarmctl" --socket /var/run/swarmd.sock
   nodes=$("$@" node ls --quiet) && services=$("$@" service ls --quiet) || return 1
-  [ "$(echo "$nodes" | wc -l)" -eq 1 ] && [ -z "$services" ] && ! "$@" cluster inspect | grep -q 'defaults": "docker"'
+  labels=$("$@" cluster inspect --format '{{json .Spec.Labels}}') || return 1
+  case $labels in *'"swarmkit.ts.defaults":"docker"'*) return 1 ;; esac
+  [ "$(echo "$nodes" | wc -l)" -eq 1 ] && [ -z "$services" ]
 }
 
 inspect_host() {
@@ -229,7 +234,7 @@ main() {
     if $client_only || ! is_unfinished; then
       echo "This host already has a swarm node or its settings, so nothing was changed.
 To check it, run 'sudo swarmctl doctor'. To start or repair it, run 'sudo swarmctl up --local'.
-To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release or --package FILE."
+To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release latest, --release URL or --package FILE."
       return
     fi
     resumes=true
@@ -245,7 +250,7 @@ To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release or --pack
   trap 'rm -rf "$work"; rmdir "$state" 2>/dev/null || true' EXIT
   trap 'exit 1' HUP INT TERM
   rm -rf "$work"
-  mkdir "$work"
+  mkdir -m 700 "$work"
   if ! $resumes; then install_package; elif [ "$kind" = deb ]; then apt_install; fi
   "$prefix/bin/swarmctl" --version
   if $client_only; then
