@@ -6,7 +6,7 @@ import { runOrThrow, say } from "../lib/base/run.ts";
 import { environment } from "../lib/base/search-path.ts";
 import { findKept, readMirror } from "../lib/debian/debian-packages.ts";
 
-const suite = "bookworm";
+export const suite: string = process.env["SWARMKIT_TEST_DEBIAN_SUITE"] ?? "bookworm";
 const packages = [
   ...["systemd", "systemd-sysv", "dbus", "openssh-server", "sudo", "ca-certificates", "kmod"],
   ...["iproute2", "nftables", "iptables", "conntrack", "procps", "iputils-ping", "wireguard-tools"],

@@ -161,6 +161,6 @@ export const areas: Readonly<Record<string, Area>> = {
     "ansible-inventory debian-* host-shutdown image move-from-compose npm-* quickstart release up*",
     swarmctl("client/ssh hosts"),
     ["Dockerfile", "scripts/build", "scripts/quickstart", "scripts/release"],
-    ["scripts/start/"],
+    ["install.sh", "scripts/start/"],
   ),
 };

@@ -1,9 +1,9 @@
 // The ACME CA for a gateway on Debian hosts.
-import { expect, vi } from "vitest";
 import type { DebianHosts } from "../../../scripts/debian-hosts/debian-hosts.ts";
+import { waitUntil } from "../../../scripts/lib/base/run.ts";
 import { Pebble } from "./pebble.ts";
 
-const polling = { timeout: 120_000, interval: 500 };
+const timeoutMs = 120_000;
 
 /** Starts the CA on the operator's machine, with its files in `directory`. It finds every name at the host `name`. */
 export function startPebble(hosts: DebianHosts, name: string, directory: string): Promise<Pebble> {
@@ -12,7 +12,8 @@ export function startPebble(hosts: DebianHosts, name: string, directory: string)
     launcherOutside: async () => hosts.launcher,
     runOutside: (...command: readonly string[]) => hosts.runOutside(...command),
     until: async (what: string, ask: () => Promise<string>, wanted: RegExp) => {
-      await vi.waitFor(async () => expect(await ask(), what).toMatch(wanted), polling);
+      const check = async () => wanted.test(await ask().catch(String)) || undefined;
+      await waitUntil(check, { what, timeoutMs });
       return await ask();
     },
   };
