@@ -49,6 +49,22 @@ test("with an older manager, a restricted path moves only while its host's short
   });
 });
 
+test("a guarded host does not move behind a hook while an open wildcard would take it", async () => {
+  const swarm = await GatewaySwarm.start();
+  const guarded = "x.a.test:80 forward-auth=auth.a.test";
+  const open = "*.a.test:80,auth.a.test:80";
+  await swarm.deployRoutes({ web: `${open},${guarded}` });
+  const routed = (text) => ({ image: "app:1", deploy: { labels: { "swarmkit.ts.routes": text } } });
+  const admin = { ...routed(guarded), "x-pre_deploy": { command: ["migrate"] } };
+  const files = { "compose.yaml": JSON.stringify({ services: { web: routed(open), admin } }) };
+  expect(await swarm.run({ line: "stack deploy --resolve-image never shop", files })).toMatchObject(
+    {
+      exitCode: 1,
+      stderr: expect.stringContaining("route *.a.test would serve its requests"),
+    },
+  );
+});
+
 test("the plan and status say why a guarded route admits nobody", async () => {
   const swarm = await GatewaySwarm.start();
   const app = "a.test:80 forward-auth=auth.test/check";

@@ -136,7 +136,7 @@ function addService(
   nodes: readonly Machine[],
 ): Map<string, string[]> {
   const ports = [0, 1, 2].filter(() => prng() < 0.6).map((number) => aPort(prng, number));
-  const routes = `db.${origin}:80,a.b.${origin}/api:80,n9.example.com:80`;
+  const routes = `db.${origin}:80,a.b.${origin}/api:80,n9.example.com:80,*.w.${origin}:80`;
   const labels =
     name === "db" ? { "swarmkit.ts.routes": routes } : { "swarmkit.ts.gateway": "isolated" };
   store.create(
@@ -186,7 +186,7 @@ const prefixes =
   );
 const names = [
   ...services.flatMap((name) => prefixes.map((prefix) => prefix + name.toLowerCase())),
-  ..."node n1.node n2.node n9.node a.b b a web com".split(" "),
+  ..."node n1.node n2.node n9.node a.b b a web com w x.w y.x.w".split(" "),
 ];
 
 test("the zone lists exactly the sockets that accept outside clients", () => {
@@ -196,7 +196,8 @@ test("the zone lists exactly the sockets that accept outside clients", () => {
     store.create("network", ingress);
     const nodes = [1, 2, 3, 4].map((number) => addNode(store, prng, number));
     const expected = new Map(services.flatMap((name) => [...addService(store, prng, name, nodes)]));
-    for (const route of ["db", "a.b"]) expected.set(route, expected.get("swarmkit-gateway") ?? []);
+    for (const route of ["db", "a.b", "x.w"])
+      expected.set(route, expected.get("swarmkit-gateway") ?? []);
     for (const node of nodes)
       if (node.isReachable) expected.set(`${node.id}.node`, [addressRecord(node)]);
     store.settle();
