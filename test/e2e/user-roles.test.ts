@@ -44,7 +44,7 @@ const forAdmins = [
     CheckRecovery PlanRecreation RecreateServices RevertCopy
     CreateJoinToken ListJoinTokens RevokeJoinToken
     OffboardUser PlanOffboarding
-    AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
+    AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme ConfigureAcmeDns CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
     RemoveCertificate RemoveExtension RemoveLoginRule RemoveNode RemoveVolume RenewCertificate RestoreBackup
     CheckBackups PinBackup RemoveBackups TakeOverRepository

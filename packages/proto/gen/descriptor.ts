@@ -345,6 +345,12 @@ export const messages: Readonly<Record<string, string>> = {
   AcceptancePolicyRoleAdmissionPolicySecret: `docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy.Secret
 1 data bytes
 2 alg string`,
+  AcmeDnsSettings: `swarmkit.extension.v1.AcmeDnsSettings
+1 provider string
+2 domains string repeated
+3 resolvers string repeated
+4 server string
+5 timeout_ms uint32`,
   AcmeSettings: `swarmkit.extension.v1.AcmeSettings
 1 directory_url string
 2 email string
@@ -681,6 +687,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 annotations Annotations non-nullable
 2 data bytes
 3 templating Driver`,
+  ConfigureAcmeDnsRequest: `swarmkit.extension.v1.ConfigureAcmeDnsRequest
+1 dns AcmeDnsSettings
+2 credentials string`,
+  ConfigureAcmeDnsResponse: `swarmkit.extension.v1.ConfigureAcmeDnsResponse`,
   ConfigureAcmeRequest: `swarmkit.extension.v1.ConfigureAcmeRequest
 1 acme AcmeSettings`,
   ConfigureAcmeResponse: `swarmkit.extension.v1.ConfigureAcmeResponse`,
@@ -1134,7 +1144,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 acme AcmeSettings
 3 routes RouteStatus repeated
 4 certificates CertificateStatus repeated
-5 last_settings ProxySettings`,
+5 last_settings ProxySettings
+6 dns AcmeDnsSettings`,
   GetNetworkRequest: `docker.swarmkit.v1.GetNetworkRequest
 1 name string
 2 network_id string`,

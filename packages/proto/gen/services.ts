@@ -367,6 +367,11 @@ export interface Services {
     /** Replaces the ACME settings. The first call creates the account key, which never changes. */
     readonly ConfigureAcme: Method<"ConfigureAcmeRequest", "ConfigureAcmeResponse", false, false>;
     /**
+     * Replaces the settings for DNS-01 challenges, which ConfigureAcme leaves alone. Returns FAILED_PRECONDITION if the
+     * leader cannot run the provider.
+     */
+    readonly ConfigureAcmeDns: Method<"ConfigureAcmeDnsRequest", "ConfigureAcmeDnsResponse", false, false>;
+    /**
      * Stores a certificate, or replaces the uploaded certificate with the same name. Returns INVALID_ARGUMENT if the
      * proxy could not serve it.
      */
@@ -824,6 +829,7 @@ export interface Rpcs {
   readonly RenewLeases: Services["Fencing"]["RenewLeases"];
   readonly GetGateway: Services["Gateway"]["GetGateway"];
   readonly ConfigureAcme: Services["Gateway"]["ConfigureAcme"];
+  readonly ConfigureAcmeDns: Services["Gateway"]["ConfigureAcmeDns"];
   readonly AddCertificate: Services["Gateway"]["AddCertificate"];
   readonly RemoveCertificate: Services["Gateway"]["RemoveCertificate"];
   readonly RenewCertificate: Services["Gateway"]["RenewCertificate"];
@@ -2109,6 +2115,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Gateway/ConfigureAcme",
       request: "ConfigureAcmeRequest",
       response: "ConfigureAcmeResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ConfigureAcmeDns: {
+      path: "/swarmkit.extension.v1.Gateway/ConfigureAcmeDns",
+      request: "ConfigureAcmeDnsRequest",
+      response: "ConfigureAcmeDnsResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

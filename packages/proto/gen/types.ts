@@ -439,6 +439,20 @@ export interface AcceptancePolicyRoleAdmissionPolicySecret extends Message {
   readonly alg: string;
 }
 
+/** How the leader answers DNS-01 challenges. */
+export interface AcmeDnsSettings extends Message {
+  /** `nsupdate`, `lexicon:NAME`, or the name of an executable in the managers' provider directory. */
+  readonly provider: string;
+  /** The domains whose hosts use DNS-01. Empty for all hosts. */
+  readonly domains: readonly string[];
+  /** IP addresses with optional ports. Empty for the leader's resolvers. */
+  readonly resolvers: readonly string[];
+  /** Where nsupdate sends updates, in the same format. Empty for the primary server in the zone's SOA record. */
+  readonly server: string;
+  /** How long a record may take to reach the authoritative servers. 0 in a request selects the default. */
+  readonly timeoutMs: number;
+}
+
 /** Where and as whom the leader orders certificates. */
 export interface AcmeSettings extends Message {
   /** An HTTPS URL. Empty if only uploaded certificates are used. */
@@ -1179,6 +1193,17 @@ export interface ConfigSpec extends Message {
   /** If the driver name is `golang`, the node renders the data as a template. */
   readonly templating?: Driver | undefined;
 }
+
+/** New settings for DNS-01 challenges. */
+export interface ConfigureAcmeDnsRequest extends Message {
+  /** Absent to turn DNS-01 off, which deletes the credentials. */
+  readonly dns?: AcmeDnsSettings | undefined;
+  /** A TSIG key file, or NAME=VALUE lines. If empty, an unchanged provider keeps its credentials. No RPC returns them. */
+  readonly credentials: string;
+}
+
+/** Empty. */
+export interface ConfigureAcmeDnsResponse extends Message {}
 
 /** New ACME settings. */
 export interface ConfigureAcmeRequest extends Message {
@@ -2167,6 +2192,8 @@ export interface GetGatewayResponse extends Message {
   readonly certificates: readonly CertificateStatus[];
   /** Set only while the gateway is disabled, so that enabling it again can restore them. */
   readonly lastSettings?: ProxySettings | undefined;
+  /** Absent if there is no DNS provider. */
+  readonly dns?: AcmeDnsSettings | undefined;
 }
 
 /** Identifies the network to return by ID, or by name if the ID is empty. */
@@ -5964,6 +5991,7 @@ export interface MessageTypes {
   readonly AcceptancePolicy: AcceptancePolicy;
   readonly AcceptancePolicyRoleAdmissionPolicy: AcceptancePolicyRoleAdmissionPolicy;
   readonly AcceptancePolicyRoleAdmissionPolicySecret: AcceptancePolicyRoleAdmissionPolicySecret;
+  readonly AcmeDnsSettings: AcmeDnsSettings;
   readonly AcmeSettings: AcmeSettings;
   readonly AddCertificateRequest: AddCertificateRequest;
   readonly AddCertificateResponse: AddCertificateResponse;
@@ -6036,6 +6064,8 @@ export interface MessageTypes {
   readonly Config: Config;
   readonly ConfigReference: ConfigReference;
   readonly ConfigSpec: ConfigSpec;
+  readonly ConfigureAcmeDnsRequest: ConfigureAcmeDnsRequest;
+  readonly ConfigureAcmeDnsResponse: ConfigureAcmeDnsResponse;
   readonly ConfigureAcmeRequest: ConfigureAcmeRequest;
   readonly ConfigureAcmeResponse: ConfigureAcmeResponse;
   readonly ContainerSpec: ContainerSpec;

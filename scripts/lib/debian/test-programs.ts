@@ -40,6 +40,7 @@ const packageOfProgram = {
   mariadbd: "mariadb-server-core",
   // The DNS clients are linked statically, against both musl and glibc.
   "musl-gcc": "musl-tools gcc libc6-dev",
+  named: "bind9",
   nginx: "nginx",
   openssl: "openssl",
   pebble: "pebble",

@@ -67,6 +67,7 @@ export class Authority implements EventTarget {
 
   handle(_kind: string, first: unknown, second: unknown): boolean {
     const job = first as CertificateJob;
+    if (job.kind === "cleanup") throw new Violation("one order", "HTTP-01 sets no DNS record");
     const result = job.kind === "check" ? this.#check(job) : this.#order(job);
     (second as JobRun<CertificateResult>).finish(
       this.#random.between(1, responseMsMax),

@@ -5,6 +5,7 @@ import { keyRecords, loginRuleRecords } from "../access/records.ts";
 import { isLanNetwork } from "../addresses/lan-networks.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isIsolated } from "../gateway/isolation.ts";
+import { acmeKey, acmeRecords } from "../gateway/records.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { resourceKinds } from "../labels.ts";
 import { listLoans } from "../loans/loans.ts";
@@ -217,6 +218,15 @@ export const featureTable: Readonly<Record<LeaderFeature, FeatureRow>> = {
     promotion: "warn",
     findUses: services(isIsolated),
     beforeDowngrade: "to do without isolation, run 'swarmctl gateway enable --isolate=false' first",
+  },
+  "dns-challenges": {
+    title: "DNS-01 challenges",
+    since: "0.6.0",
+    consequence: "orders fail for wildcards, and for hosts whose port 80 is closed",
+    firstUse: "refuse",
+    promotion: "warn",
+    findUses: (state) =>
+      listRecords(state, acmeRecords).get(acmeKey)?.dnsProvider ? ["the swarm"] : [],
   },
   "floating-ip": {
     title: "--floating-ip",

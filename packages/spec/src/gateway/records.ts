@@ -18,6 +18,12 @@ export interface AcmeRecord {
   readonly pausedUntil: number;
   /** The `ProxySettings` of the last gateway service that was removed, as JSON. */
   readonly lastSettings: string;
+  /** This and the next four fields are the `AcmeDnsSettings`, with commas in lists. Empty without DNS-01. */
+  readonly dnsProvider: string;
+  readonly dnsDomains: string;
+  readonly dnsResolvers: string;
+  readonly dnsServer: string;
+  readonly dnsTimeoutMs: number;
 }
 
 export const acmeKey = "account";
@@ -30,6 +36,11 @@ export const noAcme: AcmeRecord = {
   revision: 0,
   pausedUntil: 0,
   lastSettings: "",
+  dnsProvider: "",
+  dnsDomains: "",
+  dnsResolvers: "",
+  dnsServer: "",
+  dnsTimeoutMs: 0,
 };
 
 export const acmeRecords: RecordKind<AcmeRecord> = defineRecordKind(
@@ -54,6 +65,8 @@ export interface CertificateRecord {
   readonly notAfter: number;
   /** The ACME directory that issued the certificate. */
   readonly directoryUrl: string;
+  /** The DNS provider that the certificate was ordered with. Empty for HTTP-01. */
+  readonly dnsProvider: string;
   /** Whether a user has asked for a renewal that has not succeeded yet. */
   readonly isRenewalRequested: boolean;
   /** The revision of the ACME settings at the last attempt. New settings end a back-off. */
@@ -85,6 +98,7 @@ export const noCertificate: CertificateRecord = {
   notBefore: 0,
   notAfter: 0,
   directoryUrl: "",
+  dnsProvider: "",
   isRenewalRequested: false,
   acmeRevision: 0,
   attempts: 0,

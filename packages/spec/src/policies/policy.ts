@@ -38,6 +38,7 @@ export const leaderFeatures = [
   "loans",
   "invitations",
   "extended-routes",
+  "dns-challenges",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

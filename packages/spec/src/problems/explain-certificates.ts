@@ -1,4 +1,5 @@
 import type { CertificateStatus, Timestamp } from "@swarmkit/proto/types";
+import { isWildcardHost } from "../policies/routes-type.ts";
 import { formatRelative } from "../text/time.ts";
 
 /** Explains each certificate that needs the user's attention. */
@@ -8,7 +9,9 @@ export function describeProblems(
 ): readonly string[] {
   return certificates.flatMap(
     ({ inUse, name, nextAttempt, notAfter, problem, state, uploaded }) => {
-      if (problem !== "" && nextAttempt !== undefined) return `${name}: ${problem}`;
+      // A wildcard without a DNS provider has no next attempt.
+      const isWanted = nextAttempt !== undefined || isWildcardHost(name);
+      if (problem !== "" && isWanted) return `${name}: ${problem}`;
       if (!inUse || !uploaded || state === "VALID") return [];
       const verb = state === "EXPIRED" ? "expired" : "expires";
       const remedy = `replace it with swarmctl certificate add ${name}`;

@@ -19,6 +19,7 @@ const phrases: ReadonlyMap<string, string> = new Map(
     ClearMoves: "clear the data moves of %",
     CommitImage: "push image %",
     ConfigureAcme: "change the certificate settings",
+    ConfigureAcmeDns: "change the DNS provider of the certificates",
     CreateExtension: "register record type %",
     CreateLoginLink: "create a login link for %",
     CreateResource: "create record %",

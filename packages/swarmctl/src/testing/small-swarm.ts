@@ -242,6 +242,7 @@ export const smallSwarm: Handlers = {
     certificates: [failedOrder, uploaded],
   }),
   ConfigureAcme: () => ({}),
+  ConfigureAcmeDns: () => ({}),
   AddCertificate: () => ({ certificate: uploaded }),
   RemoveCertificate: () => ({}),
   RenewCertificate: () => ({}),

@@ -13,6 +13,12 @@ import {
   type FlagValues,
 } from "../../operations/command/define-command.ts";
 import {
+  chooseDns,
+  type DnsFlags,
+  dnsFlags,
+  remindOfManagers,
+} from "../../operations/gateway/dns-flags.ts";
+import {
   defaultImage,
   newGatewayNetwork,
   newGatewaySpec,
@@ -26,7 +32,7 @@ import { type SiteFlags, siteFlags, withSiteFlags } from "../../operations/gatew
 
 export const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
 
-interface EnableFlags extends SiteFlags, WaitFlags {
+interface EnableFlags extends DnsFlags, SiteFlags, WaitFlags {
   readonly email: string;
   readonly acmeDirectory: string;
   readonly acmeRoots: string;
@@ -48,6 +54,10 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       "Serve HTTPS with certificates from Let's Encrypt",
       "swarmctl gateway enable --email ops@example.com",
     ],
+    [
+      "Get certificates without a public port, also for wildcards",
+      "swarmctl gateway enable --email ops@example.com --dns nsupdate --dns-credentials acme.key",
+    ],
   ],
   flags: {
     email: {
@@ -65,6 +75,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       placeholder: "file",
       summary: "PEM roots to trust for a private ACME directory; '' for the system's",
     },
+    ...dnsFlags,
     image: { ...text, placeholder: "image", summary: `Traefik image (default ${defaultImage})` },
     noResolveImage: { kind: "switch", summary: "do not query the registry for the image digest" },
     constraint: {
@@ -85,8 +96,13 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
   },
   async run(context, { flags }) {
     const { client } = context;
-    const { acme: current, lastSettings, serviceId } = await client.call("GetGateway", {});
+    const { acme: current, dns, lastSettings, serviceId } = await client.call("GetGateway", {});
     const acme = await chooseAcme(context, flags, current);
+    const dnsChange = await chooseDns(context, flags, dns);
+    if (dnsChange?.dns && acme.directoryUrl === "") {
+      const why = "the swarm uses only uploaded certificates";
+      throw usageError("a DNS provider needs an ACME directory", why, "add --email ADDRESS");
+    }
     const old = serviceId ? (await client.call("GetService", { serviceId })).service : undefined;
     const changed = await changeSpec(context, withLastSettings(flags, lastSettings), old);
     const isolated = await applyIsolation(context, changed, {
@@ -98,7 +114,9 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     const ipv6 = flags.ipv6 ?? lastSettings?.ipv6;
     const spec = ipv6 === undefined ? sited : await withIpv6(client, sited, ipv6);
     if (flags.ipv6 === true) await warnOfOlderEngines(context);
+    if (dnsChange !== undefined) await client.call("ConfigureAcmeDns", dnsChange);
     await client.call("ConfigureAcme", { acme });
+    if (flags.dns && dnsChange?.dns) await remindOfManagers(context, flags.dns);
     const { service } = await (old === undefined
       ? submit(context, "CreateService", { spec })
       : submit(context, "UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));

@@ -10,6 +10,7 @@ import {
 import { formatTable } from "../../format/table.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { describeDns } from "../../operations/gateway/dns-flags.ts";
 import { hasIpv6 } from "../../operations/gateway/ipv6-network.ts";
 import { describeIsolation } from "../../operations/gateway/isolation.ts";
 import {
@@ -23,7 +24,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",
   flags: {},
   async run({ client, nowMs, report, tell, widthMax, write }) {
-    const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
+    const { acme, certificates, dns, routes, serviceId } = await client.call("GetGateway", {});
     const isDisabled = serviceId === "" && routes.length > 0;
     printFindings(
       { report },
@@ -43,6 +44,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       `Ports:   ${http} (HTTP), ${https} (HTTPS)`,
       `Nodes:   ${running}/${tasks.length}${isComplete ? "" : " (see swarmctl service ps swarmkit-gateway)"}`,
       `ACME:    ${acme?.directoryUrl ? `${acme.directoryUrl} (${acme.email})` : "none"}`,
+      ...describeDns(dns),
       `Routes:  ${routes.length}`,
       `Network: ${await describeIsolation({ client }, service)}`,
       ...(service ? describeSite(service.spec, await hasIpv6(client, service.spec)) : []),

@@ -12,6 +12,7 @@ import { expect, test } from "vitest";
 import { aCluster, aNode, aService } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { pinBackup } from "../backups/pins.ts";
+import { configureDns } from "../gateway/dns-settings.ts";
 import { recordImage } from "../images/pushed-images.ts";
 import { succeed } from "../lib/outcome.ts";
 import { localPrincipal } from "../model/principal.ts";
@@ -198,6 +199,13 @@ const uses = {
   clusters: [service(label("cluster", "ring")), "service db"],
   loans: [lend, "the swarm"],
   invitations: [invite, "the swarm"],
+  "dns-challenges": [
+    (api) => {
+      const dns = { provider: "hook", domains: [], resolvers: [], server: "", timeoutMs: 0 };
+      return api.write((tx) => configureDns(tx, { dns, credentials: "" }));
+    },
+    "the swarm",
+  ],
   "gateway-isolation": [isolate, `service ${gatewayName}`],
 };
 

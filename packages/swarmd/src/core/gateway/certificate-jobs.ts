@@ -1,6 +1,8 @@
 // The leader's requests to the ACME server, and their results.
 import type { AcmeRecord, CertificateRecord } from "@swarmkit/spec/gateway";
 import type { ParsedCertificate } from "./certificate-store.ts";
+import type { DnsChallenge, TxtRecord } from "./dns-challenges.ts";
+import type { DnsProvider } from "./dns-settings.ts";
 import type { OrderFailure } from "./explain-failure.ts";
 import type { Attempt } from "./order-steps.ts";
 import type { CheckResult } from "./renewal-schedule.ts";
@@ -11,13 +13,28 @@ export interface AcmeAccount {
   readonly keyPem: string;
 }
 
-/** Creates an order if `orderUrl` is empty, and otherwise completes it. */
+/** Creates an order if `orderUrl` is empty. Otherwise finds its TXT record if it needs one, or else completes it. */
 export interface OrderJob extends Attempt {
   readonly kind: "order";
   readonly host: string;
   readonly account: AcmeAccount;
   /** The chain of the certificate that a new order replaces. */
   readonly predecessorPem: string | undefined;
+  /** Undefined for HTTP-01. */
+  readonly provider: DnsProvider | undefined;
+  readonly challenge?: DnsChallenge;
+}
+
+/** Deletes a TXT record. */
+export interface CleanupJob {
+  readonly kind: "cleanup";
+  readonly challenge: DnsChallenge;
+  /** The same provider with newer settings, for the case that the challenge's credentials have been revoked. */
+  readonly successor: DnsProvider | undefined;
+}
+
+export interface CleanupResult {
+  readonly kind: "deleted" | "kept";
 }
 
 /** Asks when to renew a certificate. */
@@ -30,8 +47,9 @@ export interface CheckJob {
 
 export type OrderResult =
   | { readonly kind: "created"; readonly orderUrl: string }
+  | { readonly kind: "challenged"; readonly record: TxtRecord }
   | { readonly kind: "issued"; readonly certificate: ParsedCertificate }
   | { readonly kind: "failed"; readonly failure: OrderFailure };
 
-export type CertificateJob = OrderJob | CheckJob;
-export type CertificateResult = OrderResult | CheckResult;
+export type CertificateJob = OrderJob | CheckJob | CleanupJob;
+export type CertificateResult = OrderResult | CheckResult | CleanupResult;

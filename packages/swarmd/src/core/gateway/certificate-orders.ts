@@ -1,9 +1,11 @@
 // Orders and renews the gateway's certificates. Reads routes and the gateway's tasks, and writes the certificate
 // records. It has no deadline until the swarm has an ACME account or a route.
 import { certificateKey, certificateRecords } from "@swarmkit/spec/gateway";
+import { assert } from "../lib/assert.ts";
+import { isEqual } from "../lib/equal.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isDrill } from "../records/drill.ts";
-import { readInternalSecret } from "../records/internal-secrets.ts";
+import { readInternalSecret, removeInternalSecret } from "../records/internal-secrets.ts";
 import { findResource } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
@@ -12,10 +14,19 @@ import type {
   CertificateJob,
   CertificateResult,
   CheckJob,
+  CleanupJob,
   OrderJob,
   OrderResult,
 } from "./certificate-jobs.ts";
 import { accountKeySecret, deleteCertificate, findAcme, readKeyPair } from "./certificate-store.ts";
+import {
+  CleanupSchedule,
+  type DnsChallenge,
+  isChallengeEvent,
+  listChallenges,
+  putChallenge,
+} from "./dns-challenges.ts";
+import { findProviderName, readDnsProvider } from "./dns-settings.ts";
 import { concernsGateway } from "./gateway-feed.ts";
 import { beginAttempt, recordFailure, recordOrder, recordSuccess } from "./order-steps.ts";
 import { planOrders } from "./plan-orders.ts";
@@ -45,13 +56,16 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
   /** The schedule holds for one revision of the ACME settings. */
   #checks = { revision: 0, schedule: new RenewalSchedule() };
   #isChecking = false;
+  readonly #cleanups = new CleanupSchedule();
+  /** The challenge whose record is being deleted. Its host's next order waits, because it may set the same value. */
+  #deleting: DnsChallenge | undefined;
 
   constructor(options: CertificateOrdersOptions) {
     this.#options = options;
   }
 
   concerns(event: StoreEvent): boolean {
-    return concernsGateway(event);
+    return concernsGateway(event) || isChallengeEvent(event);
   }
 
   start({ now, store }: JobWorld): readonly CertificateJob[] {
@@ -61,23 +75,21 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
 
   handle(_commit: Commit, world: JobWorld): readonly CertificateJob[] {
     this.#planAt = earliest([this.#planAt, world.now + gatherMs]);
-    const jobs = [...this.#held].filter(({ host }) => isCommitted(host, world));
+    const jobs = [...this.#held].filter((job) => isCommitted(job, world));
     for (const job of jobs) this.#held.delete(job);
     return jobs;
   }
 
   tick({ now, store }: JobWorld): readonly CertificateJob[] {
-    if ((this.#planAt ?? Infinity) <= now) this.#plan(store, now);
-    const check = this.#checks.schedule.next();
-    if (this.#isChecking || check === undefined || now < check.at) return [];
-    this.#isChecking = true;
-    const { certificate } = check;
-    const chainPem = readKeyPair(store, certificateKey(certificate))?.chainPem;
-    return [{ kind: "check", acme: findAcme(store), certificate, chainPem }];
+    if ((this.#planAt ?? Infinity) > now) return this.#startCheck(store, now);
+    // Orders come first, so that a new leader does not delete the record of an order that it continues.
+    this.#plan(store, now);
+    return [...this.#startCleanup(store, now), ...this.#startCheck(store, now)];
   }
 
   finished(job: CertificateJob, result: CertificateResult, world: JobWorld): readonly never[] {
     if (job.kind === "check") this.#recordCheck(job, result as CheckResult, world);
+    else if (job.kind === "cleanup") this.#recordCleanup(job, result.kind === "deleted", world);
     else this.#recordStep(job, result as OrderResult, world.store);
     return [];
   }
@@ -85,6 +97,32 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
   nextDeadline(): Millis | undefined {
     const checkAt = this.#isChecking ? undefined : this.#checks.schedule.next()?.at;
     return earliest([this.#planAt, checkAt]);
+  }
+
+  #startCleanup(store: Batch, now: Millis): readonly CleanupJob[] {
+    // A drill's records belong to production.
+    if (this.#deleting !== undefined || isDrill(store)) return [];
+    const next = this.#cleanups.next(
+      listChallenges(store).filter(({ host }) => !this.#hosts.has(host)),
+    );
+    if (next === undefined || now < next.at) {
+      this.#planAt = earliest([this.#planAt, next?.at]);
+      return [];
+    }
+    const { challenge } = next;
+    const [old, current] = [challenge.provider, readDnsProvider(store)];
+    const isSuccessor = current.provider === old.provider && !isEqual(current, old);
+    this.#deleting = challenge;
+    return [{ kind: "cleanup", challenge, successor: isSuccessor ? current : undefined }];
+  }
+
+  #startCheck(store: Batch, now: Millis): readonly CheckJob[] {
+    const check = this.#checks.schedule.next();
+    if (this.#isChecking || check === undefined || now < check.at) return [];
+    this.#isChecking = true;
+    const { certificate } = check;
+    const chainPem = readKeyPair(store, certificateKey(certificate))?.chainPem;
+    return [{ kind: "check", acme: findAcme(store), certificate, chainPem }];
   }
 
   #plan(store: Batch, now: Millis): void {
@@ -97,7 +135,9 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
     this.#checks.schedule.watch(renewable);
     for (const key of obsoleteKeys) store.update((tx) => deleteCertificate(tx, key));
     // A drill cannot pass a challenge, and its failures would count against production's rate limits.
-    const waiting = isDrill(store) ? [] : dueHosts.filter((host) => !this.#hosts.has(host));
+    const isIdle = (host: string): boolean =>
+      !this.#hosts.has(host) && host !== this.#deleting?.host;
+    const waiting = isDrill(store) ? [] : dueHosts.filter(isIdle);
     for (const host of waiting.slice(0, ordersMax - this.#hosts.size)) {
       if (this.#hosts.size === 0 || this.#account?.acme.revision !== revision)
         this.#account = { acme, keyPem: readInternalSecret(store, accountKeySecret) ?? "" };
@@ -109,25 +149,51 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
   #begin(host: string, account: AcmeAccount, store: Batch): void {
     const { createKey, wallNow } = this.#options;
     const predecessorPem = findPredecessor(store, host);
+    const provider = findProviderName(account.acme, host) ? readDnsProvider(store) : undefined;
     this.#hosts.add(host);
     store.update((tx) => {
       const attempt = beginAttempt(tx, host, { now: wallNow(), newKeyPem: createKey() });
-      this.#held.add({ kind: "order", host, account, predecessorPem, ...attempt });
+      this.#held.add({ kind: "order", host, account, predecessorPem, provider, ...attempt });
     });
   }
 
   /** The commit of each write triggers the next step or plan. */
   #recordStep(job: OrderJob, result: OrderResult, store: Batch): void {
-    const { account, host } = job;
-    const { directoryUrl } = account.acme;
+    const { account, host, provider } = job;
+    const { directoryUrl, revision } = account.acme;
     const now = this.#options.wallNow();
+    if (result.kind === "challenged") {
+      assert(provider !== undefined, "only an order with a DNS provider has a TXT record");
+      store.update((tx) => {
+        const challenge = putChallenge(tx, { ...result.record, host, provider }, { now, revision });
+        this.#cleanups.forget(challenge.id);
+        this.#held.add({ ...job, challenge });
+      });
+      return;
+    }
+    const dnsProvider = provider?.provider ?? "";
     store.update((tx) => {
       if (result.kind === "created") recordOrder(tx, host, result.orderUrl);
       else if (result.kind === "failed") recordFailure(tx, host, result.failure, now);
-      else recordSuccess(tx, host, { certificate: result.certificate, directoryUrl, now });
+      else
+        recordSuccess(tx, host, {
+          certificate: result.certificate,
+          directoryUrl,
+          dnsProvider,
+          now,
+        });
     });
     if (result.kind === "created") this.#held.add({ ...job, orderUrl: result.orderUrl });
     else this.#hosts.delete(host);
+  }
+
+  #recordCleanup({ challenge }: CleanupJob, isDeleted: boolean, { now, store }: JobWorld): void {
+    this.#deleting = undefined;
+    this.#planAt = now;
+    if (isDeleted || challenge.expiresAt <= this.#options.wallNow()) {
+      this.#cleanups.forget(challenge.id);
+      store.update((tx) => removeInternalSecret(tx, challenge.id));
+    } else this.#cleanups.postpone(challenge.id, now);
   }
 
   #recordCheck({ acme, certificate }: CheckJob, result: CheckResult, world: JobWorld): void {
@@ -140,8 +206,9 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
   }
 }
 
-function isCommitted(name: string, { committed, store }: JobWorld): boolean {
-  const key = certificateKey({ name, isUploaded: false });
+function isCommitted({ challenge, host }: OrderJob, { committed, store }: JobWorld): boolean {
+  if (challenge !== undefined) return committed.get("secret", challenge.id) !== undefined;
+  const key = certificateKey({ name: host, isUploaded: false });
   const [old, latest] = [committed, store].map((view) =>
     findResource(view, certificateRecords, key),
   );

@@ -1,8 +1,9 @@
 // Turns the CA's errors (RFC 8555, section 6.7) into a cause and a remedy.
+import type { AcmeRecord } from "@swarmkit/spec/gateway";
 import type { Millis } from "../lib/time.ts";
 
 export interface OrderFailure {
-  /** The ACME error type without its URN prefix, or `unreachable` if the CA gave no usable answer. */
+  /** The ACME error type without its URN prefix, or a failure on this side, such as `unreachable` or `dnsProvider`. */
   readonly type: string;
   readonly detail: string;
   readonly retryAfterMs?: Millis | undefined;
@@ -21,6 +22,7 @@ const causes: readonly (readonly [cause: string, types: RegExp, message: RegExp]
   ["domainLimit", /^rateLimited$/, /too many certificates.* already issued for:? "/],
   ["caaLookup", /^(?:dns|caa)$/, /looking up CAA|CAA lookup|retrieving CAA/],
   ["nameServers", /^dns$/, /SERVFAIL|REFUSED|DNSSEC|timed out|networking error/],
+  ["txt", /^(?:dns|unauthorized|incorrectResponse)$/, /TXT |DNS challenge/],
   ["dns", /^connection$/, /[Cc]ould not resolve|no such host/],
   ["account", /^unauthorized$/, /^(?:An |The )?[Aa]ccount /],
   ["badGateway", /^unauthorized$/, /(?::| returned) 50[234]\b/],
@@ -35,6 +37,13 @@ export function explainFailure(host: string, { detail, type }: OrderFailure): st
   // A terminal would take the parenthesis for a part of the link.
   const end = /:\/\/\S*$/.test(quoted) ? " )" : ")";
   return `${advise(host, cause)} (${quoted}${end}`;
+}
+
+/** Explains why a wildcard's certificate cannot be ordered. */
+export function explainWildcard({ directoryUrl, dnsProvider }: AcmeRecord): string {
+  const flags = `${directoryUrl ? "" : "--email ADDRESS "}${dnsProvider ? "--dns-domain DOMAIN" : "--dns PROVIDER"}`;
+  const others = dnsProvider ? " (repeat it for the current domains)" : "";
+  return `a wildcard certificate needs a DNS provider for its domain: run swarmctl gateway enable ${flags}${others}, or upload one with swarmctl certificate add`;
 }
 
 /** Returns a CA's text as one printable line of bounded length. */
@@ -54,6 +63,16 @@ function advise(host: string, cause: string): string {
       return `${unreachable}, which does not trust its certificate: pass its root with swarmctl gateway enable --acme-roots FILE, or add the root to every manager's system, restart swarmd and use --acme-roots ''`;
     case "dns":
       return `${host} is not in public DNS: add an A or AAAA record that points to the gateway's nodes`;
+    case "dnsProvider":
+      return "the DNS provider could not set the challenge's record: check its credentials and that they cover the zone, and replace them with swarmctl gateway enable --dns-credentials FILE, or limit the provider to its own zones with --dns-domain";
+    case "dnsLookup":
+      return `the leader cannot find the DNS zone of ${host}: check the domain's delegation, or name another resolver with swarmctl gateway enable --dns-resolver ADDRESS`;
+    case "dnsPropagation":
+      return "the challenge's record did not reach every name server: check the provider and the zone's transfers, or allow more time with swarmctl gateway enable --dns-timeout DURATION; if these are internal servers, add --dns-resolver with a public resolver";
+    case "outdated":
+      return "the settings changed while the order waited for its DNS record, so it starts again";
+    case "txt":
+      return `the CA does not see the challenge's record for ${host}: check that the provider serves the public zone, and if your network has its own view of it, name a public resolver with swarmctl gateway enable --dns-resolver ADDRESS`;
     case "nameServers":
       return `the name servers of ${host} fail to answer the CA: check the domain's delegation and its DNSSEC signatures`;
     case "caaLookup":

@@ -7,11 +7,14 @@ import type {
 } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import {
+  type AcmeRecord,
   acmeKey,
   acmeRecords,
   type CertificateRecord,
   certificateKey,
+  isWildcardHost,
   listRouteOptions,
+  noAcme,
   renewalTime,
   routeKey,
 } from "@swarmkit/spec/gateway";
@@ -27,8 +30,10 @@ import {
 import { findRecord } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
+import { toDnsSettings } from "./dns-settings.ts";
+import { explainWildcard } from "./explain-failure.ts";
 import { findOrder } from "./order-steps.ts";
-import { findOrderTime } from "./plan-orders.ts";
+import { canOrder, findOrderTime } from "./plan-orders.ts";
 
 export function describeGateway(
   view: ReadView,
@@ -42,9 +47,9 @@ export function describeGateway(
   const all = listRoutes(view).toSorted((left, right) =>
     compareText(routeKey(left), routeKey(right)),
   );
-  const byHost = new Map(
-    all.map(({ host }) => [host, chooser.choose(host) ?? (ordering && findOrder(view, host))]),
-  );
+  const findPending = (host: string): CertificateRecord | undefined =>
+    ordering || (gateway && isWildcardHost(host)) ? findOrder(view, host) : undefined;
+  const byHost = new Map(all.map(({ host }) => [host, chooser.choose(host) ?? findPending(host)]));
   const used = new Map(
     [...byHost.values()].flatMap((record) => (record ? [[certificateKey(record), record]] : [])),
   );
@@ -66,36 +71,59 @@ export function describeGateway(
       options: listRouteOptions(route),
     };
   });
+  const needsOwn = ({ isUploaded, name }: CertificateRecord): boolean =>
+    !isUploaded && byHost.has(name) && chooser.findShared(name) === undefined;
   const certificates = [...new Map([...chooser.records, ...used])]
-    .filter(([, record]) => record.fingerprint !== "" || byHost.has(record.name))
+    .filter(([, record]) => record.fingerprint !== "" || needsOwn(record))
     .sort(([left], [right]) => compareText(left, right))
-    .map(([key, record]): CertificateStatus => {
-      const isOrdered = ordering !== undefined && !record.isUploaded && byHost.has(record.name);
-      const nextAttempt = isOrdered
-        ? toTimestamp(Math.max(now, findOrderTime(chooser, ordering, record.name)))
-        : undefined;
-      // A failure under earlier ACME settings says nothing about the current ones.
-      const problem = record.acmeRevision === acme?.revision ? record.problem : "";
-      return {
-        ...describeCertificate({ ...record, problem }, now),
-        nextAttempt,
+    .map(
+      ([key, record]): CertificateStatus => ({
+        ...describeCertificate(record, now),
+        ...describeOrder(record, {
+          acme: acme ?? noAcme,
+          chooser,
+          now,
+          isWanted: gateway !== undefined && needsOwn(record),
+        }),
         inUse: used.has(key),
-      };
-    });
+      }),
+    );
   return {
     serviceId: gateway?.id ?? "",
     acme: acme && { directoryUrl: acme.directoryUrl, email: acme.email, rootsPem: acme.rootsPem },
+    dns: acme?.dnsProvider ? toDnsSettings(acme) : undefined,
     routes,
     certificates,
     lastSettings: gateway === undefined ? findLastSettings(view) : undefined,
   };
 }
 
+interface OrderFacts {
+  readonly acme: AcmeRecord;
+  readonly chooser: CertificateChooser;
+  readonly now: Millis;
+  /** Whether an enabled gateway needs a certificate under this name. */
+  readonly isWanted: boolean;
+}
+
+function describeOrder(
+  record: CertificateRecord,
+  { acme, chooser, isWanted, now }: OrderFacts,
+): Pick<CertificateStatus, "nextAttempt" | "problem"> {
+  const { name } = record;
+  // A failure under earlier ACME settings says nothing about the current ones.
+  const problem = record.acmeRevision === acme.revision ? record.problem : "";
+  if (isWanted && canOrder(acme, name))
+    return { problem, nextAttempt: toTimestamp(Math.max(now, findOrderTime(chooser, acme, name))) };
+  if (!isWildcardHost(name)) return { problem };
+  return { problem: isWanted && !chooser.findUploaded(name) ? explainWildcard(acme) : "" };
+}
+
 function describeCertificate(
   record: CertificateRecord,
   now: Millis,
-): Omit<CertificateStatus, "inUse"> {
-  const { attempts, explanationUrl, fingerprint, issuer, name, problem } = record;
+): Omit<CertificateStatus, "inUse" | "problem"> {
+  const { attempts, explanationUrl, fingerprint, issuer, name } = record;
   return {
     id: certificateKey(record),
     name,
@@ -109,7 +137,6 @@ function describeCertificate(
       notAfter: toTimestamp(record.notAfter),
     }),
     attempts,
-    problem,
     explanationUrl,
   };
 }

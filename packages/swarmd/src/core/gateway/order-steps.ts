@@ -71,10 +71,11 @@ export function recordSuccess(
   result: {
     readonly certificate: ParsedCertificate;
     readonly directoryUrl: string;
+    readonly dnsProvider?: string;
     readonly now: Millis;
   },
 ): void {
-  const { certificate, directoryUrl, now } = result;
+  const { certificate, directoryUrl, dnsProvider = "", now } = result;
   const last = findOrder(tx, host);
   const earlyRenewals = isRecalled(last) ? last.earlyRenewals + 1 : 0;
   // A backdated certificate is due at once, and so is one that the CA recalls. Neither must become a loop.
@@ -83,7 +84,15 @@ export function recordSuccess(
   const { acmeRevision } = last;
   putCertificate(
     tx,
-    { ...noCertificate, name: host, directoryUrl, acmeRevision, nextAttemptAt, earlyRenewals },
+    {
+      ...noCertificate,
+      name: host,
+      directoryUrl,
+      dnsProvider,
+      acmeRevision,
+      nextAttemptAt,
+      earlyRenewals,
+    },
     certificate,
   );
 }

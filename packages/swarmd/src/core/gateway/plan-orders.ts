@@ -1,12 +1,18 @@
 // Decides which certificates the leader orders, and when. Everything that it depends on is in the store, so a new
 // leader keeps to the same back-off.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { type AcmeRecord, type CertificateRecord, renewalTime } from "@swarmkit/spec/gateway";
+import {
+  type AcmeRecord,
+  type CertificateRecord,
+  isWildcardHost,
+  renewalTime,
+} from "@swarmkit/spec/gateway";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import { findGateway, listRoutes } from "../records/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { findAcme } from "./certificate-store.ts";
-import { CertificateChooser } from "./choose-certificate.ts";
+import { CertificateChooser, sharingEnd } from "./choose-certificate.ts";
+import { findProviderName } from "./dns-settings.ts";
 
 /** How long orders wait for a node whose proxy is starting. The CA may pick that node's address. */
 const startWaitMs: Millis = 120_000;
@@ -27,12 +33,16 @@ export function planOrders(view: ReadView, now: Millis): OrderPlan {
   const hosts = new Set(listRoutes(view).map(({ host }) => host));
   // The certificate of a removed route is kept while it is valid, because CAs limit duplicates. So is a back-off.
   const removals = [...chooser.records]
-    .filter(([, { isUploaded, name }]) => !isUploaded && !hosts.has(name))
+    .filter(
+      ([, { isUploaded, name }]) => !isUploaded && (!hosts.has(name) || chooser.findShared(name)),
+    )
     .map(([key, record]) => ({ key, at: Math.max(record.notAfter, record.nextAttemptAt) }));
   const acme = findAcme(view);
   const gateway = acme.directoryUrl === "" ? undefined : findGateway(view);
   const readyAt = gateway && findReadyTime(view, gateway);
-  const orders = [...hosts].map((host) => ({ host, at: findOrderTime(chooser, acme, host) }));
+  const orders = [...hosts]
+    .filter((host) => canOrder(acme, host))
+    .map((host) => ({ host, at: findOrderTime(chooser, acme, host) }));
   const possible =
     readyAt === undefined
       ? []
@@ -53,13 +63,20 @@ export function planOrders(view: ReadView, now: Millis): OrderPlan {
   };
 }
 
+/** CAs validate a wildcard only with DNS-01. */
+export function canOrder(acme: AcmeRecord, host: string): boolean {
+  return acme.directoryUrl !== "" && (!isWildcardHost(host) || findProviderName(acme, host) !== "");
+}
+
 /** Returns the earliest time at which the host's certificate is ordered. It may be in the past. */
 export function findOrderTime(chooser: CertificateChooser, acme: AcmeRecord, host: string): Millis {
   const uploaded = chooser.findUploaded(host);
+  const shared = chooser.findShared(host);
   const record = chooser.findOrdered(host);
   return Math.max(
     acme.pausedUntil,
     uploaded === undefined ? 0 : takeoverTime(uploaded),
+    shared === undefined ? 0 : sharingEnd(shared),
     record === undefined ? 0 : findAttemptTime(record, acme),
   );
 }
@@ -70,7 +87,11 @@ function takeoverTime({ notAfter, notBefore }: CertificateRecord): Millis {
 }
 
 function findAttemptTime(record: CertificateRecord, acme: AcmeRecord): Millis {
-  const isCurrent = record.directoryUrl === acme.directoryUrl && !record.isRenewalRequested;
+  // Another kind of challenge is tried at once, so that a mistake shows now and not at the next renewal.
+  const isCurrent =
+    record.directoryUrl === acme.directoryUrl &&
+    record.dnsProvider === findProviderName(acme, record.name) &&
+    !record.isRenewalRequested;
   const dueAt = isCurrent ? record.renewAt || renewalTime(record) : 0;
   if (record.acmeRevision !== acme.revision) return dueAt;
   // Continuing an interrupted order costs the CA nothing. Without its URL, only one more order skips the back-off.

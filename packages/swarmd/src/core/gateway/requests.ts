@@ -6,7 +6,7 @@ import {
   certificateKey,
   certificateRecords,
   noCertificate,
-  parseHostName,
+  parseRouteHost,
 } from "@swarmkit/spec/gateway";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
@@ -22,7 +22,9 @@ import {
   putCertificate,
 } from "./certificate-store.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
+import { explainWildcard } from "./explain-failure.ts";
 import { changeOrder } from "./order-steps.ts";
+import { canOrder } from "./plan-orders.ts";
 
 const uploadsMax = 1000;
 
@@ -115,7 +117,7 @@ export function removeCertificate(tx: WriteTransaction, name: string): Outcome<o
 }
 
 export function renewCertificate(tx: WriteTransaction, text: string, now: Millis): Outcome<object> {
-  const parsed = parseHostName(text);
+  const parsed = parseRouteHost(text);
   const host = parsed.ok ? parsed.value : text;
   if (!listRoutes(tx).some((route) => route.host === host)) {
     return refuse("not-found", `no route has the host ${host}`);
@@ -125,11 +127,19 @@ export function renewCertificate(tx: WriteTransaction, text: string, now: Millis
     const remedy = "run 'swarmctl gateway enable --email ADDRESS'";
     return refuse("failed-precondition", `the swarm does not order certificates; ${remedy}`);
   }
-  const uploaded = new CertificateChooser(tx, now).findUploaded(host);
+  const chooser = new CertificateChooser(tx, now);
+  const uploaded = chooser.findUploaded(host);
   if (uploaded !== undefined) {
     const what = `${host} uses the uploaded certificate ${uploaded.name}`;
     return refuse("failed-precondition", `${what}: upload a new one under that name, or remove it`);
   }
+  const shared = chooser.findShared(host);
+  if (shared !== undefined)
+    return refuse(
+      "failed-precondition",
+      `${host} uses the certificate ${shared.name}; renew that one`,
+    );
+  if (!canOrder(acme, host)) return refuse("failed-precondition", explainWildcard(acme));
   changeOrder(tx, host, { isRenewalRequested: true, nextAttemptAt: 0 });
   putRecord(tx, acmeRecords, acmeKey, { ...acme, pausedUntil: 0 });
   return succeed({});

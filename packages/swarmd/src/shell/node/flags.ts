@@ -292,7 +292,7 @@ function defineTuningFlags(command: Command): void {
     )
     .option(
       "--provider-dir <path>",
-      "directory of node group providers",
+      "directory of node group and DNS providers",
       "/etc/swarmkit/providers",
     );
 }

@@ -7,6 +7,7 @@ import type {
 import type { ReadView } from "../../../core/store/types.ts";
 import type { AuditLog } from "../audit/audit-log.ts";
 import type { RepositoryApi } from "../backups/repository-api.ts";
+import type { DnsProviders } from "../gateway/dns-providers.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
 import type { NodeGroupApi } from "../node-groups/node-group-api.ts";
@@ -53,6 +54,7 @@ export interface Apis {
   readonly engines: EngineApi;
   readonly events: EventApi;
   readonly exchanges: ExchangeApi;
+  readonly dnsProviders: DnsProviders;
   readonly gateway: GatewayApi;
   readonly gatewayStreams: GatewayStreams;
   readonly imageChecks: ImageCheckApi;

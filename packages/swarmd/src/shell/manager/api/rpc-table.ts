@@ -218,6 +218,12 @@ export const rpcTable: RpcTable = {
   ConfigureAcme: onLeader("update", "gateway", ({ gateway }, request, { caller }) =>
     gateway.configureAcme(request, authorOf(caller.principal)),
   ),
+  ConfigureAcmeDns: onLeader(
+    "update",
+    "gateway",
+    ({ dnsProviders, gateway }, request, { caller }) =>
+      gateway.configureDns(request, dnsProviders, authorOf(caller.principal)),
+  ),
   AddCertificate: onLeader("create", "gateway", ({ gateway }, request, { caller }) =>
     gateway.addCertificate(request, authorOf(caller.principal)),
   ),

@@ -6,9 +6,12 @@ import type {
   CertificateJob,
   CertificateResult,
   CheckJob,
+  CleanupJob,
+  CleanupResult,
   OrderJob,
   OrderResult,
 } from "../../../core/gateway/certificate-jobs.ts";
+import { findAcme } from "../../../core/gateway/certificate-store.ts";
 import { explainFailure, quoteMessage } from "../../../core/gateway/explain-failure.ts";
 import type { CheckResult } from "../../../core/gateway/renewal-schedule.ts";
 import { applyRenewalInfo } from "../../../core/gateway/renewal-window.ts";
@@ -18,8 +21,10 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { AcmeError, readDirectory } from "./acme-http.ts";
-import { completeOrder, createOrder } from "./acme-order.ts";
+import { completeOrder, createOrder, findTxtValue } from "./acme-order.ts";
 import { AcmeSession } from "./acme-session.ts";
+import { DnsLookup } from "./dns-lookup.ts";
+import type { DnsProviders } from "./dns-providers.ts";
 import type { Environment } from "./outbound-proxy.ts";
 import { readCertificate } from "./read-certificate.ts";
 import { certificateIdOf, fetchRenewalInfo } from "./renewal-info.ts";
@@ -33,6 +38,7 @@ export interface AcmeClientOptions {
   readonly wallNow: () => Millis;
   /** Holds the proxy settings. */
   readonly environment: Environment;
+  readonly dnsProviders: Pick<DnsProviders, "call">;
 }
 
 export class AcmeClient {
@@ -46,6 +52,7 @@ export class AcmeClient {
 
   perform(job: CertificateJob, signal: AbortSignal): Promise<CertificateResult> {
     if (job.kind === "check") return this.#check(job, signal);
+    if (job.kind === "cleanup") return this.#cleanUp(job, signal);
     return this.#order(job, signal).catch((error: unknown) => {
       // Anything else is a response that does not follow the protocol.
       const failure =
@@ -57,8 +64,8 @@ export class AcmeClient {
   }
 
   async #order(job: OrderJob, signal: AbortSignal): Promise<OrderResult> {
-    const { clock, environment, log, wallNow } = this.#options;
-    const { account, host, keyPem, orderUrl } = job;
+    const { clock, dnsProviders, environment, log, store, wallNow } = this.#options;
+    const { account, challenge, host, keyPem, orderUrl, provider } = job;
     const accountKey = createPrivateKey(account.keyPem);
     const opened =
       this.#sessions.get(account) ??
@@ -69,13 +76,57 @@ export class AcmeClient {
       const replaces = certificateIdOf(job.predecessorPem);
       return { kind: "created", orderUrl: await createOrder(session, host, replaces) };
     }
-    const chainPem = await completeOrder({ orderUrl, keyPem, session, host, clock, signal });
+    if (provider !== undefined) {
+      const lookup = new DnsLookup(provider.resolvers);
+      if (challenge === undefined) {
+        const value = await findTxtValue(session, orderUrl, account.acme.thumbprint);
+        return { kind: "challenged", record: { ...(await lookup.locate(host)), value } };
+      }
+      await dnsProviders.call("present", provider, challenge, signal);
+      log.info("set a challenge's DNS record", { host, record: challenge.name });
+      const { timeoutMs } = provider;
+      const isOutdated = (): boolean => findAcme(store.view()).revision > account.acme.revision;
+      await lookup.waitUntilServed(challenge, { clock, isOutdated, signal, timeoutMs });
+    }
+    const challengeType = provider === undefined ? "http-01" : "dns-01";
+    const chainPem = await completeOrder({
+      orderUrl,
+      keyPem,
+      session,
+      host,
+      challengeType,
+      clock,
+      signal,
+    });
     const read = readCertificate({ chainPem, keyPem }, wallNow());
     if (!read.ok) throw new AcmeError({ type: "badCertificate", detail: read.message });
     const { certificate } = read.value;
     const expires = new Date(certificate.notAfter).toISOString();
     log.info("obtained a certificate", { host, expires });
     return { kind: "issued", certificate };
+  }
+
+  async #cleanUp(
+    { challenge, successor }: CleanupJob,
+    signal: AbortSignal,
+  ): Promise<CleanupResult> {
+    const { dnsProviders, log } = this.#options;
+    const fields = { host: challenge.host, record: challenge.name };
+    try {
+      await dnsProviders
+        .call("cleanup", challenge.provider, challenge, signal)
+        .catch((error: unknown) => {
+          if (successor === undefined) throw error;
+          return dnsProviders.call("cleanup", successor, challenge, signal);
+        });
+      log.info("deleted a challenge's DNS record", fields);
+      return { kind: "deleted" };
+    } catch (error) {
+      const reason = quoteMessage(messageOf(error));
+      if (!signal.aborted)
+        log.warn("cannot delete a challenge's DNS record", { ...fields, reason });
+      return { kind: "kept" };
+    }
   }
 
   async #check(job: CheckJob, signal: AbortSignal): Promise<CheckResult> {

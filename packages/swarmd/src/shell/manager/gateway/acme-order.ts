@@ -1,7 +1,7 @@
 // Takes one order from wherever it stands to a certificate (RFC 8555, sections 7.4 and 7.5). Every gateway node can
-// answer any HTTP-01 challenge of the account, so there is nothing to set up for one.
+// answer any HTTP-01 challenge of the account, so only DNS-01 has something to set up.
 
-import { createPrivateKey } from "node:crypto";
+import { createHash, createPrivateKey } from "node:crypto";
 import { backOffDelayMs } from "@swarmkit/spec";
 import type { Attempt } from "../../../core/gateway/order-steps.ts";
 import { mayRejectReplacement } from "../../../core/gateway/renewal-window.ts";
@@ -39,6 +39,7 @@ interface Authorization {
   readonly challenges: readonly {
     readonly type: string;
     readonly url: string;
+    readonly token?: string;
     readonly status: string;
     readonly error?: Problem;
   }[];
@@ -47,6 +48,7 @@ interface Authorization {
 export interface OrderOptions extends Attempt {
   readonly session: AcmeSession;
   readonly host: string;
+  readonly challengeType: "dns-01" | "http-01";
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -89,13 +91,29 @@ export async function createOrder(
   return locationOf(await session.post(newOrder, { identifiers }));
 }
 
+/**
+ * Returns the TXT value for an order (RFC 8555, section 8.4). A CA that remembers an earlier validation may offer no
+ * token. The record is then set anyway, so that a provider that does not work is noticed before a renewal needs it.
+ */
+export async function findTxtValue(
+  session: AcmeSession,
+  orderUrl: string,
+  thumbprint: string,
+): Promise<string> {
+  const [url] = readJson<Order>(await session.post(orderUrl)).authorizations;
+  const challenges = url ? readJson<Authorization>(await session.post(url)).challenges : [];
+  const token = challenges.find(({ type }) => type === "dns-01")?.token ?? orderUrl;
+  return createHash("sha256").update(`${token}.${thumbprint}`).digest("base64url");
+}
+
 async function authorize(options: OrderOptions, url: string): Promise<void> {
-  const { session } = options;
+  const { challengeType, session } = options;
   const before = readJson<Authorization>(await session.post(url));
   if (before.status === "pending") {
-    const challenge = before.challenges.find(({ type }) => type === "http-01");
+    const challenge = before.challenges.find(({ type }) => type === challengeType);
     if (challenge === undefined) {
-      throw new AcmeError({ type: "rejectedIdentifier", detail: "no HTTP-01 challenge offered" });
+      const detail = `no ${challengeType.toUpperCase()} challenge offered`;
+      throw new AcmeError({ type: "rejectedIdentifier", detail });
     }
     if (challenge.status === "pending") await session.post(challenge.url, {});
   }

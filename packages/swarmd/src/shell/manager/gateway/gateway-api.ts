@@ -2,11 +2,13 @@
 import type {
   AddCertificateRequest,
   AddCertificateResponse,
+  ConfigureAcmeDnsRequest,
   ConfigureAcmeRequest,
   GetGatewayResponse,
   RemoveCertificateRequest,
   RenewCertificateRequest,
 } from "@swarmkit/proto/types";
+import { checkDnsRequest, configureDns } from "../../../core/gateway/dns-settings.ts";
 import { describeGateway } from "../../../core/gateway/gateway-status.ts";
 import {
   addCertificate,
@@ -21,6 +23,7 @@ import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { thumbprintOf } from "./acme-session.ts";
+import type { DnsProviders } from "./dns-providers.ts";
 import { readCertificate, readCertificates } from "./read-certificate.ts";
 
 /** Tolerates an issuer whose clock is ahead. */
@@ -46,6 +49,17 @@ export class GatewayApi {
     const key = createPrivateKey();
     const newKey = { keyPem: exportKey(key), thumbprint: thumbprintOf(key) };
     return unwrap(await this.#store.write((tx) => configureAcme(tx, settings, newKey), author));
+  }
+
+  async configureDns(
+    request: ConfigureAcmeDnsRequest,
+    providers: Pick<DnsProviders, "check">,
+    author: string,
+  ): Promise<object> {
+    const provider = unwrap(checkDnsRequest(unwrap(await this.#store.readFresh()), request));
+    const obstacle = provider && (await providers.check(provider));
+    if (obstacle !== undefined) throw new RefusalError("failed-precondition", obstacle);
+    return unwrap(await this.#store.write((tx) => configureDns(tx, request), author));
   }
 
   async addCertificate(

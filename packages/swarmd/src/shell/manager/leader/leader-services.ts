@@ -51,6 +51,7 @@ import type { RepositoryServices } from "../backups/job-context.ts";
 import { RepositoryApi } from "../backups/repository-api.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
+import { DnsProviders } from "../gateway/dns-providers.ts";
 import { awaitProtection, type KeepingNode } from "../local-data/await-protection.ts";
 import { CopyService } from "../local-data/copy-service.ts";
 import { inspectPorts } from "../local-data/inspect-ports.ts";
@@ -107,6 +108,7 @@ export class LeaderServices implements LeaderService {
   readonly notify: NotifyApi;
   readonly problems: ProblemApi;
   readonly nodeGroups: NodeGroupApi;
+  readonly dnsProviders: DnsProviders;
   readonly inspectPaths: (paths: readonly NewPath[]) => Promise<readonly PathAnswer[]>;
   readonly probeRoutes: (routes: readonly MovedRoute[]) => Promise<readonly MovedRoute[]>;
   readonly inspectPorts: (ports: readonly NewPort[]) => Promise<readonly HeldPort[]>;
@@ -153,6 +155,9 @@ export class LeaderServices implements LeaderService {
     this.images = options.images;
     this.imageChecks = new ImageCheckApi({ ...options, now: () => clock.now(), wallNow: Date.now });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
+    const hostname = (): string =>
+      store.view().get("node", nodeId)?.description?.hostname ?? nodeId;
+    this.dnsProviders = new DnsProviders({ clock, directory: options.providerDirectory, hostname });
     this.inspectPaths = (paths) => inspectPaths({ clock, callNode: callOverExchange }, paths);
     this.inspectPorts = (ports) => inspectPorts({ clock, callNode: callOverExchange }, ports);
     this.probeRoutes = (routes) => probeRoutes({ clock, callNode: callOverExchange }, routes);
@@ -166,7 +171,14 @@ export class LeaderServices implements LeaderService {
   #createRunners(options: LeaderServicesOptions): readonly LeaderService[] {
     const { store, security, clock, ids, log } = options;
     const { nodeId } = security.identity;
-    const acme = new AcmeClient({ store, clock, log, wallNow: Date.now, environment: process.env });
+    const acme = new AcmeClient({
+      store,
+      clock,
+      log,
+      wallNow: Date.now,
+      environment: process.env,
+      dnsProviders: this.dnsProviders,
+    });
     const createKey = (): string => exportKey(createPrivateKey());
     const groupOptions = {
       ids,

@@ -1,0 +1,168 @@
+// Finds where a challenge's TXT record belongs, and waits until it is served. Only authoritative servers are asked about
+// a name that does not exist yet, because a resolver would cache that answer, and the CA may use the same resolver.
+import { Resolver } from "node:dns/promises";
+import { backOffDelayMs } from "@swarmkit/spec";
+import type { TxtRecord } from "../../../core/gateway/dns-challenges.ts";
+import { parseDnsServer } from "../../../core/gateway/dns-settings.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
+import { AcmeError } from "./acme-http.ts";
+
+const queryLimits = { timeout: 2000, tries: 2 };
+const pollDelays = { firstMs: 250, maxMs: 5000 };
+const aliasesMax = 8;
+const nameServersMax = 16;
+/** Other people's zones supply names, which become arguments and commands of the provider. */
+const safeName = /^(?=.{1,253}$)\w[\w-]*(?:\.[\w-]+)*$/;
+
+/** `absent` if the name does not exist. Empty if it has no record of the type, or is delegated. */
+type Answer = readonly string[] | "absent";
+type Query = (resolver: Resolver) => Promise<readonly string[]>;
+
+interface WaitOptions {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly timeoutMs: Millis;
+  /** Whether the settings have changed, so that the order should start again. */
+  readonly isOutdated: () => boolean;
+}
+
+export class DnsLookup {
+  readonly #resolvers: readonly string[];
+
+  /** Without `resolvers`, uses those of the host. */
+  constructor(resolvers: readonly string[]) {
+    this.#resolvers = resolvers;
+  }
+
+  async locate(host: string): Promise<Omit<TxtRecord, "value">> {
+    let name = `_acme-challenge.${host.replace(/^\*\./, "")}`;
+    for (let count = 0; count <= aliasesMax; count += 1) {
+      if (!safeName.test(name)) throw failed(`${JSON.stringify(name)} is not a valid name`);
+      const zone = await this.#findZone(parentOf(name));
+      const servers = await this.#listServers(zone);
+      const askAlias = (it: string): Promise<Answer> =>
+        Promise.any(servers.map((server) => ask([server], alias(it)))).catch(() =>
+          this.#resolve(alias(it)),
+        );
+      const answer = await askAlias(name);
+      if (answer === "absent") return { name, zone };
+      const [target] = answer;
+      if (target === undefined) return { name, zone: (await this.#isZone(name)) ? name : zone };
+      // A wildcard CNAME answers for every name that does not exist, and is not a delegation.
+      const sibling = await askAlias(`_swarmkit-probe.${parentOf(name)}`);
+      if (sibling !== "absent" && sibling[0] === target) return { name, zone };
+      name = target.toLowerCase();
+    }
+    throw failed(`the CNAME records form a loop at ${name}`);
+  }
+
+  /** Returns the address of the server that the zone's SOA record names. */
+  async findPrimary(zone: string): Promise<string> {
+    const [name] = await this.#list(async (it) => [(await it.resolveSoa(zone)).nsname]);
+    const [address] = name ? await this.#listAddresses(name) : [];
+    if (address !== undefined) return address;
+    throw new Error(`the primary server of ${zone} has no address, so set --dns-server`);
+  }
+
+  /** If no server is reachable, as behind a firewall that blocks DNS, this waits for the whole time and succeeds. */
+  async waitUntilServed(
+    { name, value, zone }: TxtRecord,
+    { clock, isOutdated, signal, timeoutMs }: WaitOptions,
+  ): Promise<void> {
+    const deadline = clock.now() + timeoutMs;
+    const servers = await this.#listServers(zone);
+    // A server keeps its last answer, so that a lost packet does not excuse one that lags.
+    const serves = new Map<string, boolean>();
+    const text: Query = async (it) => (await it.resolveTxt(name)).map((parts) => parts.join(""));
+    for (let count = 0; ; count += 1) {
+      signal.throwIfAborted();
+      if (isOutdated()) throw new AcmeError({ type: "outdated", detail: name });
+      await Promise.allSettled(
+        servers.map(async (server) => {
+          const answer = await ask([server], text);
+          serves.set(server, answer !== "absent" && answer.includes(value));
+        }),
+      );
+      const lagging = servers.filter((server) => serves.get(server) === false);
+      const isLate = clock.now() >= deadline;
+      if (lagging.length === 0 && (serves.size > 0 || isLate)) return;
+      if (isLate) {
+        const detail = `after ${timeoutMs / 1000} s, ${name} is missing on ${lagging.join(", ")}`;
+        throw new AcmeError({ type: "dnsPropagation", detail });
+      }
+      await pause(clock, backOffDelayMs(pollDelays, count), signal);
+    }
+  }
+
+  async #findZone(start: string): Promise<string> {
+    for (let name = start; name !== ""; name = parentOf(name))
+      if (await this.#isZone(name)) return name;
+    throw failed(`no zone contains ${start}`);
+  }
+
+  /** For an alias, a resolver returns the NS records of its target. */
+  async #isZone(name: string): Promise<boolean> {
+    if ((await this.#list(alias(name))).length > 0) return false;
+    return (await this.#list((it) => it.resolveNs(name))).length > 0;
+  }
+
+  async #listServers(zone: string): Promise<readonly string[]> {
+    const names = (await this.#list((it) => it.resolveNs(zone))).slice(0, nameServersMax);
+    const found = await Promise.all(names.map((name) => this.#listAddresses(name)));
+    return [...new Set(found.flat())].sort().map((address) => join(address, 53));
+  }
+
+  /** A name server without an address counts as unreachable. */
+  async #listAddresses(name: string): Promise<readonly string[]> {
+    const queries: readonly Query[] = [(it) => it.resolve4(name), (it) => it.resolve6(name)];
+    const found = await Promise.all(queries.map((query) => this.#list(query).catch(() => [])));
+    return found.flatMap((addresses) => addresses.slice(0, nameServersMax));
+  }
+
+  async #list(query: Query): Promise<readonly string[]> {
+    const answer = await this.#resolve(query);
+    return answer === "absent" ? [] : answer;
+  }
+
+  #resolve(query: Query): Promise<Answer> {
+    const servers = this.#resolvers
+      .flatMap((text) => parseDnsServer(text) ?? [])
+      .map(({ address, port }) => join(address, port));
+    return ask(servers, query).catch((error: unknown) => {
+      throw failed(messageOf(error));
+    });
+  }
+}
+
+/** Each query has its own resolver, which would otherwise cache the answers. */
+async function ask(servers: readonly string[], query: Query): Promise<Answer> {
+  const resolver = new Resolver(queryLimits);
+  if (servers.length > 0) resolver.setServers(servers);
+  try {
+    return await query(resolver);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOTFOUND") return "absent";
+    if (code === "ENODATA") return [];
+    throw error;
+  }
+}
+
+function alias(name: string): Query {
+  return (resolver) => resolver.resolveCname(name);
+}
+
+function parentOf(name: string): string {
+  return name.replace(/^[^.]*\.?/, "");
+}
+
+function join(address: string, port: number): string {
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}
+
+function failed(detail: string): AcmeError {
+  return new AcmeError({ type: "dnsLookup", detail });
+}
