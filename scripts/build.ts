@@ -5,6 +5,7 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
 import { bypassBarrels } from "./build/bypass-barrels.ts";
+import { templatesFile, writeClientTemplates } from "./build/client-templates.ts";
 import { deferLibraries } from "./build/defer-libraries.ts";
 import { buildPage } from "./build/page.ts";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
@@ -114,6 +115,7 @@ const outputOf = ({ name }: ProgramRecord): string => `packages/${name}/dist/${n
 export const builtFiles: readonly string[] = [
   ...programs.map(outputOf),
   ...parts.map(({ output }) => output),
+  templatesFile,
 ];
 
 /**
@@ -175,6 +177,7 @@ export async function buildPrograms(): Promise<readonly string[]> {
     refuseWideLetters(output);
     tellSize(output);
   }
+  writeClientTemplates(inputs);
   return [...new Set(inputs)].sort();
 }
 

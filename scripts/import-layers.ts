@@ -421,7 +421,7 @@ export const layers: readonly Layer[] = [
   pure("view-model", "base", "format"),
   withPackage(pure("ui/top", "base/parse", "format", "view-model"), "string-width"),
   pure("ui/web/protocol", "view-model"),
-  withPackage(pure("ui/web/server", "view-model", "ui/web/protocol"), "node:", "ws"),
+  withPackage(pure("ui/web/server", "view-model", "local", "ui/web/protocol"), "node:", "ws"),
   withPackage(
     pure("ui/web/page", "base/parse", "format", "view-model", "ui/web/protocol"),
     "@codemirror",

@@ -60,7 +60,8 @@ export function startOn(node: string, program: (typeof programNames)[number]): s
   return `${keepCompiled(program)}; exec "${node}" ${options.join(" ")} --`;
 }
 
-function makeLauncher(program: (typeof programNames)[number]): string {
+/** `setup` is shell code that runs before the program. */
+export function makeLauncher(program: (typeof programNames)[number], setup = ""): string {
   return `#!/bin/sh
 # Runs ${program} on its bundled Node. Works under any prefix and through symlinks.
 here=$0
@@ -70,7 +71,7 @@ case $here in
 *) here=$(readlink -f -- "$here") || exit ;;
 esac
 library=\${here%/bin/*}/${programDir}
-${startOn("$library/node", program)} "$library/${program}.cjs" "$@"
+${setup}${startOn("$library/node", program)} "$library/${program}.cjs" "$@"
 `;
 }
 

@@ -13,6 +13,8 @@ import type { Manifest } from "./manifest.ts";
 import { makeShellLauncher, makeWindowsLauncher } from "./npm-launchers.ts";
 import { macosNodes, nodePackage } from "./pinned-node.ts";
 
+type Programs = readonly (typeof programNames)[number][];
+
 /** Packs the files, which must include a package.json, into a tarball. */
 export async function packForNpm(
   files: readonly TreeFile[],
@@ -32,13 +34,17 @@ export function manifestFile(content: object): TreeFile {
 export function makeProgramPackage(
   files: readonly TreeFile[],
   manifest: Manifest,
+  programs: Programs = programNames,
 ): readonly TreeFile[] {
   const linux = (Object.keys(architectures) as Architecture[]).map((name) => [
     nodePackage(name),
     manifest.toolchain.node,
   ]);
   const nodes = { ...Object.fromEntries(linux), ...macosNodes };
-  return [...makeEntryFiles(manifest, ["linux", "darwin"], nodes, makeShellLauncher), ...files];
+  return [
+    ...makeEntryFiles(manifest, ["linux", "darwin"], nodes, makeShellLauncher, programs),
+    ...files,
+  ];
 }
 
 /**
@@ -60,6 +66,7 @@ function makeEntryFiles(
   os: readonly string[],
   nodes: Readonly<Record<string, string>>,
   makeLauncher: typeof makeShellLauncher,
+  programs: Programs = programNames,
 ): readonly TreeFile[] {
   const manifest = {
     name: "swarmkit",
@@ -67,11 +74,11 @@ function makeEntryFiles(
     description,
     license,
     os,
-    bin: Object.fromEntries(programNames.map((name) => [name, `bin/${name}`])),
+    bin: Object.fromEntries(programs.map((name) => [name, `bin/${name}`])),
     // npm installs only the package that matches the machine. The "node" package is not used because it relies on an
     // install script, and users can disable those.
     optionalDependencies: nodes,
   };
-  const launchers = programNames.map((name) => textFile(`bin/${name}`, makeLauncher(name), 0o755));
+  const launchers = programs.map((name) => textFile(`bin/${name}`, makeLauncher(name), 0o755));
   return [manifestFile(manifest), ...launchers];
 }

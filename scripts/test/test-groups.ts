@@ -8,6 +8,7 @@ export const ioTests: readonly string[] = [
   "packages/swarmctl/src/{client,commands/program/completion,local}/**/*.test.ts",
   "packages/swarmctl/src/main.test.ts",
   "packages/swarmctl/src/hosts/{facts/facts-script,facts/installation-script,shell-host}.test.ts",
+  "packages/swarmctl/src/ui/web/server/serve-client.test.ts",
   "packages/swarmctl/src/ui/web/server/team-server.test.ts",
   "packages/swarmctl/src/ui/web/server/web-server.test.ts",
   "test/{backups,releases,runner,volumes}/**/*.test.ts",

@@ -54,7 +54,7 @@ const systems = [
   },
 ] as const;
 
-/** The release's single executable, around the built swarmctl. */
+/** The web UI's single executable, around the built swarmctl. */
 function packSwarmctl(): Uint8Array {
   const { environment, words } = toSwarmctlCommand([]);
   const command = [
@@ -120,7 +120,7 @@ async function setUp({ id, kind, listSteps, registryVariables }: (typeof systems
     await Promise.all([issuer.stop(), registry.stop()]);
   });
   const executable = packSwarmctl();
-  issuer.overrides.set("/swarmctl.run", (response) => response.end(executable));
+  issuer.overrides.set("/swarmctl", (response) => response.end(executable));
   const toWords = (line: string) => line.trim().split(" ").slice(1);
   const rule = findBlock(`--kind ${kind}`).replace(/_id=\d+/, `_id=${id}`);
   const { stderr } = await local.ctl(...toWords(rule), "--issuer", issuer.url);
@@ -130,8 +130,8 @@ async function setUp({ id, kind, listSteps, registryVariables }: (typeof systems
     SWARM_ADDRESS: swarm.addressOf(local.manager),
     SWARM_CA_HASH: /sha256:\w+/.exec(stderr)?.[0] ?? "",
     SWARM_AUDIENCE: /swarmkit:\w+/.exec(stderr)?.[0] ?? "",
-    SWARMCTL_URL: `${issuer.url}/swarmctl.run`,
-    SWARMCTL_SHA256: hash("sha256", executable),
+    SWARMCTL_URL: `${issuer.url}/swarmctl`,
+    SWARMCTL_SHA256: "",
     [server]: registry.image.split("/")[0] ?? "",
     [user]: account.username,
     [password]: account.password,
@@ -154,7 +154,7 @@ async function setUp({ id, kind, listSteps, registryVariables }: (typeof systems
     const lines = services.map(([name, more]) => `  ${name}: { ${common}, ${more} }\n`);
     writeFileSync(join(local.directory, "compose.yaml"), `services:\n${lines.join("")}`);
   };
-  return { commit, local, runner, start };
+  return { checksum: hash("sha256", executable), commit, local, runner, start };
 }
 
 test.runIf(hasCondaProgramsFor("the check of the GitHub Actions workflow", ["actionlint"]))(
@@ -171,7 +171,7 @@ test.runIf(hasCondaProgramsFor("the check of the GitHub Actions workflow", ["act
 test.runIf(hasProgramsFor("the CI workflows", ["curl"])).each(systems)(
   "the $kind workflow deploys, plans, is canceled and rolls back",
   async (system) => {
-    const { commit, local, runner, start } = await setUp(system);
+    const { checksum, commit, local, runner, start } = await setUp(system);
     const expectOnly = async (name: string): Promise<void> => {
       const specs = (await local.api.read()).services.map(({ spec }) => spec);
       expect(specs.map(({ annotations }) => annotations.name)).toEqual([name]);
@@ -181,7 +181,7 @@ test.runIf(hasProgramsFor("the CI workflows", ["curl"])).each(systems)(
     const web = 'ports: ["8080:80"]';
     commit(["web", `${web}, environment: [TOKEN=hidden-value]`]);
     expect(await start("push", { SWARMCTL_SHA256: "0".repeat(64) })).toMatch(/^1: .*FAILED/s);
-    expect(await start("push")).toMatch(/^0: /);
+    expect(await start("push", { SWARMCTL_SHA256: checksum })).toMatch(/^0: /);
     await expectOnly("shop_web");
 
     commit(["web", `${web}, environment: [TOKEN=other]`], ["cache", ""]);

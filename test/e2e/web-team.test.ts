@@ -1,12 +1,16 @@
 // The team's web UI in Chromium, with a manager, a real engine and an OpenID Connect provider. A TLS proxy stands in for
 // the gateway, which test/integration/gateway-web.test.ts has. The tests share a swarm, in order.
+
 import { once } from "node:events";
+import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
+import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import * as userKey from "../../packages/swarmctl/src/client/tls/user-key.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { freePort } from "../../scripts/lib/swarm/local-swarm.ts";
 import { type AccountName, OidcProvider } from "../lib/servers/oidc-provider.ts";
 import { volume, WebLab } from "../lib/swarm/web-lab.ts";
@@ -19,6 +23,7 @@ const lab = new WebLab({ what: "the team's web UI", secrets: /hunter2|#login=/, 
 const { create, ctl, isPossible } = lab;
 
 let provider: OidcProvider;
+let serverUrl: string;
 let origin: string;
 let server: WebCommand;
 let startServer: () => Promise<WebCommand>;
@@ -84,6 +89,7 @@ beforeAll(async () => {
     SWARM_WEB_MANAGERS: `127.0.0.1:${await freePort()},${lab.usersAddress}`,
     SWARM_WEB_ROOT_CA: known.rootCertificate,
   };
+  serverUrl = `http://127.0.0.1:${port}`;
   startServer = () => lab.serve(environment, "serve", "--address=127.0.0.1", `--port=${port}`);
   server = await startServer();
   taskId = (await lab.swarm.untilRunning(shopId, 1))[0]?.id ?? "";
@@ -94,6 +100,9 @@ describe.runIf(isPossible)("a team", () => {
   test("two people log in at the provider, and see and do different things", async () => {
     alice = await lab.open(`${origin}/#/services`);
     await alice.check(/^Log in with/);
+    await alice.button("Install swarmctl").click();
+    await alice.check(`npm install --global ${origin}/swarmctl.tgz`);
+    await alice.button("Close").click();
     await logIn(alice, "alice");
     await alice.see("blog_web");
     expect(alice.page.url()).toBe(`${origin}/#/services`);
@@ -109,6 +118,27 @@ describe.runIf(isPossible)("a team", () => {
     await bob.finish("Scale", "Scaled shop_web to 2 replicas");
     await alice.visit("services/shop_web");
     await alice.see("2 of 2 tasks running");
+  });
+
+  test("npm installs swarmctl from the server", async () => {
+    const prefix = join(lab.swarm.local.directory, "npm");
+    // The server stands in for a registry without Node.js, which npm-platforms.test.ts downloads.
+    const flags = [`--prefix=${prefix}`, `--cache=${prefix}/cache`, `--registry=${serverUrl}`];
+    const quiet = ["--no-audit", "--no-update-notifier"];
+    await runOrThrow("npm", [
+      "install",
+      "--global",
+      ...flags,
+      ...quiet,
+      `${serverUrl}/swarmctl.tgz`,
+    ]);
+    const bin = join(prefix, "lib/node_modules/node-linux-any/bin");
+    mkdirSync(bin, { recursive: true });
+    symlinkSync(process.execPath, join(bin, "node"));
+    expect(readdirSync(join(prefix, "bin"))).toEqual(["swarmctl"]);
+    expect((await runOrThrow(join(prefix, "bin/swarmctl"), ["--version"])).stdout).toBe(
+      await ctl("--version"),
+    );
   });
 
   test("every screen works for a deployer, and none shows another stack", async () => {

@@ -1,9 +1,14 @@
 // `swarmctl web enable` on a host with a real engine and Traefik, and no registry. The tests run in order.
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { versionText } from "../../packages/swarmctl/src/base/version.ts";
+import { formatInstallCommands } from "../../packages/swarmctl/src/view-model/client-downloads.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { installImage } from "../../scripts/lib/images/install-image.ts";
+import { buildBareRunner } from "../lib/apps/bare-runner.ts";
 import { GatewayLab } from "../lib/apps/gateway-lab.ts";
 
 const what = "the team's web UI behind the gateway";
@@ -60,7 +65,11 @@ describe.runIf(isPossible)("web enable", () => {
   });
 
   test("runs this swarmctl without privileges, and a link logs in through the gateway", async () => {
-    expect(await ctl(enable)).toBe(`${origin}\n`);
+    expect(await lab.hosts.local.ctl(...enable.split(" "))).toMatchObject({
+      status: 0,
+      stdout: `${origin}\n`,
+      stderr: expect.stringContaining(`${origin}/swarmctl`),
+    });
     const format = "{{.Config.User}} {{.HostConfig.ReadonlyRootfs}} {{len .Mounts}}";
     const engine = lab.hosts.engine("one");
     expect(await engine.docker("inspect", "-f", format, ...(await findContainers()))).toMatch(
@@ -74,6 +83,32 @@ describe.runIf(isPossible)("web enable", () => {
     expect(await post("status")).toContain('"isLoggedIn":true');
   });
 
+  test("the team guide's job gets swarmctl and deploys, without Node.js or libatomic", async () => {
+    const engine = lab.hosts.engine("one");
+    await installImage(engine, await buildBareRunner("runner:1"));
+    const user = await lab.hosts.local.ctl(
+      ..."user add ci --role deployer --stack notes".split(" "),
+    );
+    expect(user.stderr).toContain(`${origin}/swarmctl`);
+    const guide = readFileSync("docs/how-to/team.md", "utf8");
+    const job = /\*\*The job\*\*.*?```sh\n(.*?)\n```/s.exec(guide)?.[1] ?? "";
+    expect(guide).toContain(formatInstallCommands(origin).linux);
+    const web = { image: "app:1", deploy: { update_config: { monitor: "1ms" } } };
+    const script = [
+      `echo '${readFileSync(lab.pebble.path("root.pem"))}' > root.pem`,
+      `printf 'cacert root.pem\\nconnect-to "::${engine.address}:"\\n' > ~/.curlrc`,
+      `echo '${JSON.stringify({ name: "notes", services: { web } })}' > compose.yaml`,
+      `${job} --no-resolve-image`,
+      "swarmctl --version",
+    ];
+    const flags = ["--rm", "--network=host", `--env=SWARM_CREDENTIAL=${user.stdout.trim()}`];
+    const output = await engine.docker("run", ...flags, "runner:1", "sh", "-ec", script.join("\n"));
+    expect(output).toContain(versionText);
+    expect(await ctl("stack history notes")).toMatch(/ deployed .* ci$/m);
+  });
+});
+
+describe.runIf(isPossible)("web enable, repeated", () => {
   test("keeps the task and its sessions if nothing has changed", async () => {
     const before = await findContainers();
     expect(await ctl("web enable")).toBe(`${origin}\n`);

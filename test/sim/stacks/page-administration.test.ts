@@ -24,7 +24,12 @@ import { newKey, Swarm } from "./offboarding-swarm.ts";
 const origin = "https://ops.example.test";
 const rights = { role: "deployer", stacks: ["shop"], exec: true };
 const invitation = { kind: "invite", name: "Alice", ...rights, isByLink: true } as const;
-const web = { spec: { task: { container: { env: [`SWARM_WEB_ORIGIN=${origin}`] } } } };
+const web = {
+  spec: {
+    annotations: { name: "swarmkit-web" },
+    task: { container: { env: [`SWARM_WEB_ORIGIN=${origin}`] } },
+  },
+};
 
 /** The token of the latest link. */
 let token = "";

@@ -12,7 +12,7 @@ const unsimulated = /^(up|context|web|route|audit|task exec) /;
 function listSteps(): readonly { line: string; by: string | undefined; fails: boolean }[] {
   return [...page.matchAll(/```sh\n([^`]*)```/g)].flatMap(({ 1: block, index }) => {
     const names = page.slice(0, index).match(/(?<=\*\*)(On \w+|Alice|Bob|The job)/g);
-    return [...block.matchAll(/swarmctl ([^>#\n]*)(.*)/g)]
+    return [...block.matchAll(/(?<=^|; |\$\w+ )swarmctl ([^>#\n]*)(.*)/gm)]
       .map(([, line, rest]) => ({
         line: line.trim(),
         by: people[names.at(-1)],

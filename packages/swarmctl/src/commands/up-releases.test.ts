@@ -164,6 +164,14 @@ test.each([
   expect(await downgrade("0.4.0", true)).toMatchObject(warned);
 });
 
+test("an upgrade says that the web UI has the previous release", async () => {
+  const web = { webEnvironment: ["SWARM_WEB_ORIGIN=https://ops.example.com"] };
+  const warning = "run 'swarmctl web enable'";
+  expect((await up("--upgrade", { version: "0.1.0" }, web)).stderr).toContain(warning);
+  expect((await up("--upgrade", { version: "0.1.0" })).stderr).not.toContain(warning);
+  expect((await up("--upgrade", {}, web)).stderr).not.toContain(warning);
+});
+
 test("every earlier version in a sorted list counts as a downgrade", () => {
   const versions = ["0.3.0", "0.9.1", "0.10.0-rc.2", "0.10.0-rc.10", "0.10.0", "1.0.0+build"];
   for (const [from, before] of versions.entries()) {

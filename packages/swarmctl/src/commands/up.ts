@@ -223,7 +223,7 @@ async function carryOut(
   if (flags.local === true && own !== undefined && !runner.hasFailed)
     await runner.guard(own.name, () => runner.run(own, "finish", markLocalStep));
   const results = await checkResults(runner, plan, swarm);
-  const followUp = run.upgraded.size > 0 ? await findFollowUp(context, prepared) : undefined;
+  const followUp = run.upgraded.size > 0 ? await findFollowUp(context, prepared) : [];
   runner.progress.close();
   context.write(formatResults(results, { releases, upgraded: run.upgraded }, context.widthMax));
   if (runner.hasFailed) {
@@ -236,7 +236,7 @@ async function carryOut(
       remedy: "fix the errors above, then run the command again",
     });
   }
-  if (followUp !== undefined) context.tell(`Warning: ${followUp}\n`);
+  for (const text of followUp) context.tell(`Warning: ${text}\n`);
   if (plan.kit !== undefined) {
     await checkRestoredNetworks(context, prepared);
     await recoverSwarm(context, plan);

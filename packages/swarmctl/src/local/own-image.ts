@@ -1,19 +1,17 @@
 // Assembles an image from the running swarmctl, without an engine. The image depends only on the contents of the files,
 // so an unchanged installation yields the same digest. Node has its own list of public CA certificates.
-import { existsSync } from "node:fs";
 import { readFile, realpath } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { formatManifest } from "@swarmkit/spec/images";
 import { CliError } from "../base/errors.ts";
 import { describeFileTrouble } from "../base/file-trouble.ts";
+import { listLibatomicLicenses, listLibraries } from "./node-libraries.ts";
+import { programParts } from "./program-parts.ts";
 import { chunkBytes, describeBlob, type SavedImage } from "./saved-image.ts";
 import { packTar, type TarEntry, withDirs } from "./tar.ts";
 
 /** As in the release's image, so that one command line runs either. */
 const programDir = "/usr/local/bin";
-const parts = ["swarmctl-login.mjs", "swarmctl-web.mjs"];
-/** Before 2.34, glibc loads these only when it resolves a name. */
-const resolverLibraries = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"];
 
 export const imageRemedy =
   "run the command on a manager, or name an image of swarmkit with --image";
@@ -31,23 +29,14 @@ export async function buildOwnImage(program: string): Promise<SavedImage> {
     ]),
     await packLayer([
       [`${programDir}/swarmctl`, bundle],
-      ...parts.map((name) => [`${programDir}/${name}`, join(dirname(bundle), name)] as const),
+      ...programParts.map(
+        (name) => [`${programDir}/${name}`, join(dirname(bundle), name)] as const,
+      ),
+      ...listLibatomicLicenses().map((path) => [path, path] as const),
     ]),
   ];
   const searchPath = [...new Set(libraries.map((path) => dirname(path)))].join(":");
   return toImage(layers, [`PATH=${programDir}`, `LD_LIBRARY_PATH=${searchPath}`]);
-}
-
-function listLibraries(): readonly string[] {
-  // Otherwise the report looks up the host name of each open connection.
-  Object.assign(process.report, { excludeNetwork: true });
-  const { sharedObjects } = process.report.getReport() as { sharedObjects: readonly string[] };
-  const loaded = sharedObjects.filter((path) => path.startsWith("/") && !/\/libnss_/.test(path));
-  const libc = loaded.find((path) => path.endsWith("/libc.so.6"));
-  const resolvers = libc ? resolverLibraries.map((name) => join(dirname(libc), name)) : [];
-  return [
-    ...new Set([...loaded, ...resolvers.filter(existsSync)].map((path) => join(path))),
-  ].sort();
 }
 
 async function packLayer(files: readonly (readonly [to: string, from: string])[]): Promise<Buffer> {

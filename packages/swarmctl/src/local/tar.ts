@@ -61,7 +61,8 @@ export function tarPadding(sizeBytes: number): Uint8Array {
   return new Uint8Array((blockBytes - (sizeBytes % blockBytes)) % blockBytes);
 }
 
-function tarHeader(
+/** Returns the header of an entry with `sizeBytes` of content. */
+export function tarHeader(
   entry: TarEntry,
   sizeBytes: number,
   timeSeconds: number,

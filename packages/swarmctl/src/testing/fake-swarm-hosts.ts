@@ -2,6 +2,7 @@
 // real hosts.
 
 import type { Network, Task } from "@swarmkit/proto/types";
+import { webName } from "@swarmkit/spec/access";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
@@ -10,9 +11,9 @@ import { factMark } from "../hosts/facts/facts-script.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
 import {
   clusterStep,
-  gatewayStep,
   networksStep,
   nodesStep,
+  ownServicesStep,
   type Step,
   servicesStep,
 } from "../hosts/up/steps.ts";
@@ -83,6 +84,8 @@ export class FakeSwarmHosts {
   /** The features that every node reports, separated by commas. */
   features = "";
   gatewayLabels: Readonly<Record<string, string>> | undefined;
+  /** The environment of the web UI's service, if there is one. */
+  webEnvironment: readonly string[] | undefined;
   canListNodes: () => boolean = () => true;
   readonly access: HostAccess = {
     ...noHosts,
@@ -117,9 +120,15 @@ export class FakeSwarmHosts {
       const spec = { annotations: { name: "default", labels: this.clusterLabels } };
       return succeed(JSON.stringify({ spec, defaultAddressPool: [], subnetSize: 0 }));
     }
-    if ((step === gatewayStep || step === servicesStep) && this.gatewayLabels !== undefined) {
+    if ((step === ownServicesStep || step === servicesStep) && this.gatewayLabels !== undefined) {
       const annotations = { name: gatewayName, labels: this.gatewayLabels };
       return succeed(JSON.stringify({ spec: { annotations, task: {} } }));
+    }
+    if (step === ownServicesStep && this.webEnvironment !== undefined) {
+      const task = { container: { env: this.webEnvironment } };
+      return succeed(
+        JSON.stringify({ spec: { annotations: { name: webName, labels: {} }, task } }),
+      );
     }
     if (step === networksStep)
       return succeed(this.networks.map((it) => JSON.stringify(it)).join("\n"));

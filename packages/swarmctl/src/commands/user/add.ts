@@ -7,6 +7,8 @@ import {
 } from "../../cli/flags/grant-flags.ts";
 import { submit } from "../../operations/admission.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
+import { describeDownload } from "../../view-model/client-downloads.ts";
+import { findTeamOrigin } from "../web/link.ts";
 import { issueKey, type KeyFlags, keyFlags } from "./new-key.ts";
 
 export const userAdd: AnyCommand = defineCommand<GrantFlags & KeyFlags>({
@@ -26,5 +28,10 @@ export const userAdd: AnyCommand = defineCommand<GrantFlags & KeyFlags>({
     await issueKey(context, "user add", flags, (key) =>
       submit(context, "AddUser", { ...key, name, grant }),
     );
+    // The credential has been printed, so a missing hint must not fail the command.
+    const origin = await findTeamOrigin(context).catch(() => undefined);
+    if (origin === undefined) return;
+    const text = describeDownload(origin);
+    context.report({ kind: "info", text }, { tell: `${text}\n` });
   },
 });

@@ -4,8 +4,10 @@ import { webName } from "@swarmkit/spec/access";
 import { gatewayPortsOf, parseRoute, type Route, routesOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { describeProblems } from "@swarmkit/spec/problems";
+import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { containerSubnet } from "../../base/container-subnet.ts";
 import { CliError, usageError } from "../../base/errors.ts";
+import { version } from "../../base/version.ts";
 import { toggle, value } from "../../cli/flags/flag-records.ts";
 import { waitFlags } from "../../cli/flags/wait-flags.ts";
 import { findChange } from "../../cli/service-settings/table.ts";
@@ -25,6 +27,7 @@ import { ServicesWatch } from "../../operations/service/services-watch.ts";
 import { execute } from "../../operations/task/exec.ts";
 import { findRunning } from "../../operations/task/find-running.ts";
 import { withImage } from "../../stack/load/build-images.ts";
+import { describeDownload } from "../../view-model/client-downloads.ts";
 import {
   findWebService,
   serveCommand,
@@ -75,6 +78,7 @@ export const webEnable: AnyCommand = defineCommand<Flags>({
         }));
     if (service !== undefined) await awaitWeb(context, service, settings, flags.quiet === true);
     await warnOfCertificate(context, route);
+    if (!flags.quiet) context.tell(`${describeDownload(settings.origin)}\n`);
     context.write(`${settings.origin}\n`);
   },
 });
@@ -136,6 +140,13 @@ async function chooseImage(
     return spec;
   }
   const { nodes } = await context.client.call("ListNodes", {});
+  const other = nodes
+    .map((node) => (node.managerStatus ? swarmdVersionOf(node) : ""))
+    .find((it) => it !== "" && it !== version);
+  if (other !== undefined)
+    context.tell(
+      `Warning: a manager runs ${other}, but the web UI will run and hand out this swarmctl, ${version}; repeat the command with the managers' release\n`,
+    );
   const names = { name: ownImage, wanted: "the web UI's image" };
   const local = await toLocalImage(await context.buildOwnImage(), names, nodes).catch(adviseImage);
   await pushImage(context, local, {}, quiet === true).finally(local.saved.discard);

@@ -1,4 +1,4 @@
-import { webName } from "@swarmkit/spec/access";
+import { findWebOrigin, webName } from "@swarmkit/spec/access";
 import { CliError } from "../../base/errors.ts";
 import { textFlag, toggle } from "../../cli/flags/flag-records.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
@@ -39,6 +39,14 @@ export const webLink: AnyCommand = defineCommand<{
     await warnIfUnreachable(context);
   },
 });
+
+/** Returns the address of the team's web UI, or undefined if it is disabled. */
+export async function findTeamOrigin({ client }: CommandContext): Promise<string | undefined> {
+  const { services } = await client.call("ListServices", { filters: { names: [webName] } });
+  // The filter matches prefixes, and a deployer must not choose where people download swarmctl.
+  const web = services.find(({ spec }) => spec.annotations.name === webName);
+  return web && findWebOrigin(web.spec);
+}
 
 export function webDisabled(what: string): CliError {
   return new CliError("not-found", {

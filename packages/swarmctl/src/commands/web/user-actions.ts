@@ -1,6 +1,6 @@
 // The page's actions that give a person access, or change it.
 import type { User, UserGrant } from "@swarmkit/proto/types";
-import { findNameFault, findWebOrigin, webName } from "@swarmkit/spec/access";
+import { findNameFault } from "@swarmkit/spec/access";
 import { judgeFirstUse } from "@swarmkit/spec/features";
 import { CliError } from "../../base/errors.ts";
 import { changeGrant, readGrantFlags, throwFault } from "../../cli/flags/grant-flags.ts";
@@ -15,7 +15,7 @@ import { userAdd } from "../user/add.ts";
 import { findUsersPort } from "../user/new-key.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
 import { userUpdate } from "../user/update.ts";
-import { warnIfUnreachable, webDisabled, webLink } from "./link.ts";
+import { findTeamOrigin, warnIfUnreachable, webDisabled, webLink } from "./link.ts";
 import { runConfined, toSteps } from "./run-command.ts";
 
 type ActionOf<Kind> = Extract<AdminAction, { readonly kind: Kind }>;
@@ -89,8 +89,7 @@ async function planLink(
   user: string,
 ): Promise<Pick<Change, "apply" | "plan" | "words">> {
   const what = `cannot create a login link for ${user}`;
-  const { services } = await context.client.call("ListServices", { filters: { names: [webName] } });
-  if (!services.some(({ spec }) => findWebOrigin(spec))) throw webDisabled(what);
+  if (!(await findTeamOrigin(context))) throw webDisabled(what);
   const { nodes } = await context.client.call("ListNodes", {});
   const [gap] = judgeFirstUse(nodes, "invitations");
   const caller = gap && (await identifyUser(context));

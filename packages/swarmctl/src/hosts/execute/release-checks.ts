@@ -1,6 +1,8 @@
 // Checks what a change of release means for the swarm's settings.
 
 import type { Node } from "@swarmkit/proto/types";
+import { findWebOrigin } from "@swarmkit/spec/access";
+import { isGateway } from "@swarmkit/spec/gateway";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { toSwarmState } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
@@ -64,6 +66,9 @@ export function describeOldClient({ url, version }: ServedRelease, { releases }:
   return `Note: this swarmctl is still ${ownVersion}. Install ${version} here in the same way as before, or on Linux run:\n  ${command}\n`;
 }
 
+const outdatedWeb =
+  "the web UI still runs and hands out the previous swarmctl: run 'swarmctl web enable' with the new release, which ends its logins";
+
 /** Warns of any downgrade, and returns the reasons to refuse it. */
 export async function checkDowngrade(
   context: CommandContext,
@@ -84,14 +89,16 @@ export async function checkDowngrade(
   return older.flatMap(([plan, { after }]) => findDowngradeObstacles(plan, after, state));
 }
 
-/** Returns what the operator has to do after an upgrade, if anything. */
+/** Returns what the operator has to do after an upgrade. */
 export async function findFollowUp(
   context: CommandContext,
   { releases, swarm }: Change,
-): Promise<string | undefined> {
-  if ([...releases.values()].some(({ before, after }) => isDowngrade(before, after)))
-    return undefined;
-  return describeOutdatedSettings(await orWarn(context, swarm.loadGateway()));
+): Promise<readonly string[]> {
+  if ([...releases.values()].some(({ before, after }) => isDowngrade(before, after))) return [];
+  const services = (await orWarn(context, swarm.loadOwnServices())) ?? [];
+  const gateway = services.find(({ spec }) => isGateway(spec.annotations));
+  const hasWeb = services.some(({ spec }) => findWebOrigin(spec));
+  return [describeOutdatedSettings(gateway) ?? [], hasWeb ? outdatedWeb : []].flat();
 }
 
 /** A change of release may be the repair for managers that do not respond. */

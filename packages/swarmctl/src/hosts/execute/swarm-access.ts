@@ -1,6 +1,7 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
 import type { Cluster, ClusterSpec, Network, Node, Service, Task } from "@swarmkit/proto/types";
-import { gatewayName, isGateway } from "@swarmkit/spec/gateway";
+import { webName } from "@swarmkit/spec/access";
+import { gatewayName } from "@swarmkit/spec/gateway";
 import { type Policy, withPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
@@ -13,10 +14,10 @@ import type { DesiredHost, Role } from "../up/desired-host.ts";
 import {
   changeNodesStep,
   clusterStep,
-  gatewayStep,
   type NodeChange,
   networksStep,
   nodesStep,
+  ownServicesStep,
   policyStep,
   servicesStep,
   tokenStep,
@@ -35,7 +36,8 @@ export interface SwarmAccess {
   loadNodes(): Promise<readonly Node[]>;
   loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]>;
   loadCluster(): Promise<Cluster | undefined>;
-  loadGateway(): Promise<Service | undefined>;
+  /** The gateway and the web UI, and any service whose name starts like theirs. */
+  loadOwnServices(): Promise<readonly Service[]>;
   loadServices(): Promise<readonly Service[]>;
   loadNetworks(): Promise<readonly Network[]>;
   loadToken(role: Role): Promise<string>;
@@ -89,9 +91,8 @@ export class ManagerHosts implements SwarmAccess {
     return readObjects<Cluster>(await this.#runner.run(this.#current, "check", clusterStep))[0];
   }
 
-  async loadGateway(): Promise<Service | undefined> {
-    const output = await this.#runner.run(this.#current, "check", gatewayStep);
-    return readObjects<Service>(output).find(({ spec }) => isGateway(spec.annotations));
+  async loadOwnServices(): Promise<readonly Service[]> {
+    return readObjects(await this.#runner.run(this.#current, "check", ownServicesStep));
   }
 
   async loadServices(): Promise<readonly Service[]> {
@@ -137,9 +138,9 @@ export class ContextManager implements SwarmAccess {
     return (await toHostError(this.#context.client.call("ListClusters", {}))).clusters[0];
   }
 
-  async loadGateway(): Promise<Service | undefined> {
-    const call = this.#context.client.call("ListServices", { filters: { names: [gatewayName] } });
-    return (await toHostError(call)).services.find(({ spec }) => isGateway(spec.annotations));
+  async loadOwnServices(): Promise<readonly Service[]> {
+    const filters = { names: [gatewayName, webName] };
+    return (await toHostError(this.#context.client.call("ListServices", { filters }))).services;
   }
 
   async loadServices(): Promise<readonly Service[]> {

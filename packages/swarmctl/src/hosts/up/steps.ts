@@ -1,6 +1,7 @@
 // The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
 // after an interrupted run.
 
+import { webName } from "@swarmkit/spec/access";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Policy } from "@swarmkit/spec/policies";
@@ -111,8 +112,8 @@ export const servicesStep: Step = { script: `${beginScript}swarmctl service ls -
 
 export const networksStep: Step = { script: `${beginScript}swarmctl network ls --format json\n` };
 
-export const gatewayStep: Step = {
-  script: `${beginScript}swarmctl service ls --filter name=${gatewayName} --format json\n`,
+export const ownServicesStep: Step = {
+  script: `${beginScript}swarmctl service ls --filter name=${gatewayName} --filter name=${webName} --format json\n`,
 };
 
 export const markLocalStep: Step = { script: `${beginScript}: >${localMark}\n` };

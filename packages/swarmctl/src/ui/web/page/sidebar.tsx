@@ -2,6 +2,7 @@
 import { Fragment, useEffect, useState } from "react";
 import { describeRole, isAdmin } from "../../../view-model/rights.ts";
 import { Dialog } from "./components/dialog.tsx";
+import { GetClient } from "./components/get-client.tsx";
 import { Icon, type IconName } from "./components/icon.tsx";
 import { Facts } from "./components/layout.tsx";
 import { Badge, capitalize } from "./components/status.tsx";
@@ -50,6 +51,7 @@ export function Sidebar({ current }: { current: string }) {
           </Fragment>
         ))}
       </nav>
+      {isTeamServer && <GetClient />}
       <Account />
       <div className="sidebar-foot">
         <div role="status">

@@ -1,6 +1,8 @@
 // The entry point of dist/swarmctl-web.mjs. It throws plain errors: a class bundled here would be a copy, which the
 // main program's `instanceof` does not recognize.
 import { once } from "node:events";
+import { realpath } from "node:fs/promises";
+import { packClient } from "./pack-client.ts";
 import { type PageAssets, pageAssets } from "./page-assets.ts";
 import { startTeamServer, type TeamOptions } from "./team-server.ts";
 import { startWebServer, type WebOptions, type WebServer } from "./web-server.ts";
@@ -19,7 +21,14 @@ export async function runTeam(
   options: TeamOptions & Announced,
   signal: AbortSignal,
 ): Promise<void> {
-  await run(await startTeamServer({ ...options, assets: findAssets() }), options, signal);
+  const program = await realpath(process.argv[1] ?? "");
+  const source = { program, node: process.execPath, origin: options.origin };
+  const server = await startTeamServer({
+    ...options,
+    assets: findAssets(),
+    packClient: (kind) => packClient(kind, source),
+  });
+  await run(server, options, signal);
 }
 
 function findAssets(): PageAssets {

@@ -5,7 +5,7 @@ import type { PageAssets } from "./page-assets.ts";
 /** Any other name may be DNS rebinding. The port may differ from the server's, as it does behind `ssh -L`. */
 const loopbackHost = /^(?:127\.0\.0\.1|localhost)(?::\d{1,5})?$/;
 
-const securityHeaders = {
+export const securityHeaders: Readonly<Record<string, string>> = {
   "cache-control": "no-store",
   "content-security-policy": [
     "default-src 'none'",

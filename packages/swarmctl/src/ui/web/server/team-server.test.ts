@@ -72,7 +72,15 @@ class FakeLogins implements LoginService {
 async function start() {
   const logins = new FakeLogins();
   const now = () => logins.nowMs;
-  const server = await startTeamServer({ logins, assets, origin, host: "127.0.0.1", port: 0, now });
+  const server = await startTeamServer({
+    logins,
+    assets,
+    packClient: () => expect.unreachable(),
+    origin,
+    host: "127.0.0.1",
+    port: 0,
+    now,
+  });
   onTestFinished(server.close);
   const post = (step: LoginStep, body = "", headers: Record<string, string> = { origin }) =>
     fetch(`${server.url}/login/${step}`, { method: "POST", body, headers });

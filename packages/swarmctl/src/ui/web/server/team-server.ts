@@ -5,6 +5,7 @@ import type { LoginService } from "../../../view-model/logins.ts";
 import { callbackPath, type LoginStep, loginPathPrefix } from "../protocol/login.ts";
 import { listen } from "./listen.ts";
 import type { PageAssets } from "./page-assets.ts";
+import { ClientDownloads, type PackClient } from "./serve-client.ts";
 import { reply, serveAsset } from "./serve-http.ts";
 import { type CookieName, createLoginSteps, type LoginSteps } from "./team-logins.ts";
 import { TeamSessions } from "./team-sessions.ts";
@@ -30,7 +31,7 @@ export interface TeamOptions {
 
 /** Rejects with the system's error if it cannot listen. The URL is the listener's own, not the page's. */
 export async function startTeamServer(
-  options: TeamOptions & { readonly assets: PageAssets },
+  options: TeamOptions & { readonly assets: PageAssets; readonly packClient: PackClient },
 ): Promise<WebServer> {
   const { assets, host, logins, now } = options;
   const { hostname, origin } = new URL(options.origin);
@@ -39,11 +40,13 @@ export async function startTeamServer(
   const sessions = new TeamSessions(hostname, now);
   const steps = createLoginSteps(logins, sessions, now);
   const pages = { ...assets, ...(assets["/"] && { [callbackPath]: assets["/"] }) };
+  const downloads = new ClientDownloads(options.packClient);
   const listener = await listen({
     host,
     port: options.port,
     socketsMax,
     onRequest(request, response) {
+      if (downloads.serve(request, response)) return;
       if (request.method !== "POST") serveAsset(request, response, pages);
       else if (!origins.has(request.headers.origin)) reply(response, 403, "Unexpected Origin.\n");
       else serveStep(request, response, steps).catch(() => response.destroy());

@@ -2,6 +2,7 @@
 import { useEffect, useState } from "react";
 import type { Failure, Outcome } from "../../../../view-model/session.ts";
 import { FailureNotice } from "../components/answer.tsx";
+import { GetClient } from "../components/get-client.tsx";
 import { Loading, Notice, Standalone } from "../components/states.tsx";
 import { capitalize } from "../components/status.tsx";
 import { callLogin } from "../data/login.ts";
@@ -55,6 +56,7 @@ export function Login(props: LoginProps) {
           </p>
         </>
       )}
+      <GetClient />
     </Standalone>
   );
 }
