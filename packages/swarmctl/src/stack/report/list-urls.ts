@@ -1,7 +1,7 @@
 // Where services can be reached: their routes, and then their published ports.
 
 import type { Node, PortConfig, RouteStatus, Service } from "@swarmkit/proto/types";
-import { gatewayPortsOf, isGateway, routeKey } from "@swarmkit/spec/gateway";
+import { gatewayPortsOf, isGateway, isWildcardHost, routeKey } from "@swarmkit/spec/gateway";
 import { isLoopbackPort } from "../../format/rows/ports.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Present } from "../present.ts";
@@ -26,6 +26,8 @@ export function listUrls(services: readonly Service[], facts: UrlFacts): readonl
     .filter(({ ownerName, port }) => port !== 0 && ownerName === "")
     .filter(({ serviceId }) => services.some(({ id }) => id === serviceId))
     .toSorted((left, right) => routeKey(left).length - routeKey(right).length)
+    // The first URL is the one to open.
+    .sort((left, right) => Number(isWildcardHost(left.host)) - Number(isWildcardHost(right.host)))
     .map(({ host, path }) => toUrl("https://", host, https) + path);
   const ports = services.flatMap((service) => listPortUrls(service, facts));
   const isLink = (url: string): number => Number(url.includes("://"));
