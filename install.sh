@@ -163,6 +163,11 @@ is_node() {
     systemctl --quiet is-active swarmd.service 2>/dev/null
 }
 
+is_docker_node() {
+  timeout 30 docker --host unix:///run/docker.sock info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null |
+    grep -Eqx 'active|pending|locked|error'
+}
+
 # Succeeds if this node comes from an interrupted run. The marker alone may be stale: the swarm must also be unused.
 is_unfinished() {
   [ -e "$state/unfinished" ] && [ -x "$prefix/bin/swarmctl" ] || return 1
@@ -238,6 +243,9 @@ To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release latest, -
       return
     fi
     resumes=true
+  fi
+  if ! $client_only && is_docker_node; then
+    fail "this host is a node of a Docker swarm; add --client-only, and see docs/how-to/migrate-from-docker.md"
   fi
   print_plan
   ! $dry_run || return 0

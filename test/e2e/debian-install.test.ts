@@ -100,6 +100,13 @@ describe.skipIf(!isPossible)("install.sh", () => {
     expect(has("/usr/lib/swarmkit")).toBe(false);
   });
 
+  test("creates no second swarm on a node of Docker's", async () => {
+    await ssh("first", `docker swarm init --advertise-addr ${hosts.host("first").address}`);
+    const output = expect.stringContaining("node of a Docker swarm");
+    expect(await install()).toEqual({ hasPassed: false, output });
+    await ssh("first", "docker swarm leave --force");
+  });
+
   test("ends with safe defaults after kills in dpkg and just after the swarm's start", async () => {
     const host = hosts.host("first");
     const listContainers = () =>
