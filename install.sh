@@ -218,7 +218,8 @@ print_plan() {
   elif $has_node; then echo "  - build SwarmKit from a temporary copy of this checkout"
   else echo "  - build SwarmKit from a temporary copy of this checkout, with a temporary Node.js $node_version"
   fi
-  $resumes || echo "  - install swarmctl and swarmd in $prefix/bin, and the system packages that this needs"
+  $resumes || echo "  - install swarmctl and swarmd in $prefix/bin"
+  [ "$kind" != deb ] || echo "  - complete any interrupted dpkg run, and install missing dependencies with apt"
   $client_only || echo "  - run 'swarmctl $up_arguments', which installs Docker Engine and
     other requirements if they are missing, opens the swarm's ports in ufw, and creates a swarm"
 }
