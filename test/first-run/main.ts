@@ -119,10 +119,11 @@ async function prepareUser(hosts: DebianHosts, pebble: Pebble): Promise<void> {
     ".ssh/id_ed25519": readFileSync(join(hosts.sshDir, "key")),
     ".ssh/known_hosts": readFileSync(join(hosts.sshDir, "known_hosts")),
   };
+  const home = (await hosts.host("one").run("sh", "-c", "echo ~debian")).trim();
   for (const [path, data] of Object.entries(files)) {
-    write(hosts.host("one"), `/home/debian/${path}`, data, 0o700);
+    write(hosts.host("one"), join(home, path), data, 0o700);
   }
-  await hosts.host("one").run("chown", "-R", "debian:", "/home/debian");
+  await hosts.host("one").run("chown", "-R", "debian:", home);
 }
 
 async function follow(prepare: (lab: Lab) => Promise<string>): Promise<void> {
