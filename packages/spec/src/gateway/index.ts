@@ -1,5 +1,6 @@
 // The gateway: HTTPS by host name.
 export { parseAddressRange } from "../policies/address-ranges.ts";
+export { supportsExtendedRoutes } from "../policies/mixed-managers.ts";
 export type { ResponseHeader } from "../policies/route-values.ts";
 export {
   formatRoute,

@@ -43,7 +43,6 @@ export {
   listFeatures,
   pullsFirst,
   storesImages,
-  supportsExtendedRoutes,
   supportsRouteOptions,
   supportsStateful,
 } from "./mixed-managers.ts";

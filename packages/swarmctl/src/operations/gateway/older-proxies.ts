@@ -6,8 +6,9 @@ import {
   parseRoute,
   readClientConnectionsMax,
   routeKey,
+  supportsExtendedRoutes,
 } from "@swarmkit/spec/gateway";
-import { supportsExtendedRoutes, supportsRouteOptions } from "@swarmkit/spec/policies";
+import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import type { ControlClient } from "../../client/control-client.ts";
 import { nameSome } from "../../format/names.ts";
 

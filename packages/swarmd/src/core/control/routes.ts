@@ -8,10 +8,11 @@ import {
   type Route,
   routeKey,
   routesOf,
+  supportsExtendedRoutes,
   wildcardOf,
   withGatewayNetwork,
 } from "@swarmkit/spec/gateway";
-import { supportsExtendedRoutes, supportsRouteOptions } from "@swarmkit/spec/policies";
+import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import {
