@@ -41,9 +41,10 @@ jobs:
       - uses: actions/upload-artifact@v7
         with:
           name: release
+          # This omits the unpacked trees. The action would match dist/*/** with the packages too.
           path: |
             dist/*
-            !dist/*/**
+            !dist/*/*
           if-no-files-found: error
 
   publish:
