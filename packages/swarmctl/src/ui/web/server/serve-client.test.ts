@@ -82,12 +82,14 @@ test("waiting downloads leave the page alone, and free their places when they di
   expect(await (await get("/swarmctl")).text()).toBe("abc");
 });
 
-test("a missing file is an error with a remedy", async () => {
+test("a missing file is an error with a remedy, until it is back", async () => {
   const { source } = install("");
   const { get } = await serve((kind) => packClient(kind, { ...source, node: `${source.node}s` }));
   const response = await get("/swarmctl");
   expect(response.status).toBe(500);
   expect(await response.text()).toMatch(/ENOENT.*swarmctl web enable/);
+  writeFileSync(`${source.node}s`, "");
+  expect((await get("/swarmctl")).status).toBe(200);
 });
 
 test("a package has only the programs and their licenses, and is reproducible", async () => {

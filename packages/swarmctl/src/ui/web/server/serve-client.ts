@@ -60,6 +60,8 @@ export class ClientDownloads {
     const packed = await packing.catch(String);
     socket.setTimeout(idleTimeoutMs);
     if (typeof packed === "string") {
+      // The cause may be temporary, such as a lack of file descriptors.
+      this.#packages.delete(kind);
       const remedy =
         "ask an administrator to run 'swarmctl web enable' from a complete installation";
       return reply(response, 500, `Cannot pack swarmctl: ${packed}; ${remedy}.\n`);
