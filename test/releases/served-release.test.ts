@@ -87,7 +87,8 @@ describe.runIf(hasProgramsFor(title, ["gpg"]))(title, () => {
       expect(requested.filter((it) => it.startsWith("/new/"))).toEqual(
         ["SHA256SUMS", "SHA256SUMS.sig", archive].map((name) => `/new/${name}`),
       );
-      expect(stderr).toMatch(/this swarmctl is still .*\n.*install.sh \| sh -s -- --client-only/);
+      // The installer is not offered over plain HTTP.
+      expect(stderr).toMatch(/this swarmctl is still .* in the same way as before\.\n$/);
     },
   );
 

@@ -63,7 +63,9 @@ export function describeOldClient({ url, version }: ServedRelease, { releases }:
   );
   if (isReplaced || !isDowngrade(version, ownVersion)) return "";
   const command = `curl -fsSL ${formatShellLine([`${url}/install.sh`])} | sh -s -- --client-only`;
-  return `Note: this swarmctl is still ${ownVersion}. Install ${version} here in the same way as before, or on Linux run:\n  ${command}\n`;
+  // Nothing but the transport authenticates the script.
+  const hint = url.startsWith("https:") ? `, or on Linux run:\n  ${command}` : ".";
+  return `Note: this swarmctl is still ${ownVersion}. Install ${version} here in the same way as before${hint}\n`;
 }
 
 const outdatedWeb =
