@@ -146,3 +146,8 @@ test("no host joins if another firewall was hidden behind ufw", async () => {
   expect(stderr).toMatch(/m1: added rules to ufw.*w1: it cannot reach m1/s);
   expect([exitCode, swarm.restarts]).toEqual([1, []]);
 });
+
+test("a port that no rule can open to a host name stays in the warnings", async () => {
+  const flags = "--prepare-hosts --setting advertise-remote-api=node.example.com:4242";
+  expect((await up([ufw(), fresh], flags)).stderr).toMatch(/m1: ufw blocks .*4789\/udp/);
+});

@@ -1,6 +1,7 @@
 // Plans what `up` changes on a host only with consent: Docker Engine, the tools of a node, and ufw's rules.
 
 import type { Node } from "@swarmkit/proto/types";
+import { parseAddress } from "@swarmkit/spec/addresses";
 import { dataPathAddressOf, type NetworkProgram, packagesOf } from "@swarmkit/spec/overlay";
 import { nameSome } from "@swarmkit/spec/parse";
 import { toPrintable } from "../../format/printable.ts";
@@ -66,14 +67,22 @@ function prepare(plan: HostPlan, peers: readonly Peer[]): HostPlan {
       !ruleSets.some((set) => hasRuleFor(set, "80/tcp") || hasRuleFor(set, "443/tcp")),
   };
   if (describe(preparation).length === 0) return plan;
+  // No rule can name a host name, so the warning about closed ports must stay.
+  const opensPorts =
+    firewall?.program === "ufw" &&
+    peers.every(({ address, dataPath }) => [address, dataPath].every(isNameable));
   const facts = {
     ...host.facts,
     ...(installsEngine && { engineAnswers: true }),
     ...(installs && { missingPrograms: [], hasRsync: true }),
-    ...(firewall?.program === "ufw" && { firewall: { ...firewall, closedPorts: [] } }),
+    ...(opensPorts && { firewall: { ...firewall, closedPorts: [] } }),
   };
   const hasTunnelRule = host.hasTunnelRule || preparation.nodeRules.length > 0;
   return { ...plan, preparation, host: { ...host, facts, hasTunnelRule } };
+}
+
+function isNameable(address: string): boolean {
+  return address === "" || parseAddress(address) !== undefined;
 }
 
 /** Identical preparations are shown once, with all the hosts that they apply to. */
