@@ -15,11 +15,12 @@ up_arguments='up --local --defaults safe --prepare-hosts'
 
 usage() {
   cat <<END
-Usage: install.sh [--client-only] [--dry-run]
+Usage: install.sh [--client-only | --upgrade] [--dry-run]
 
 Installs swarmctl and swarmd, and creates a swarm on this host.
 
   --client-only  install the programs, but no Docker Engine and no swarm; without root, install into ~/.local
+  --upgrade      upgrade this host, which must be a manager
   --dry-run      print the steps and stop
 END
 }
@@ -147,10 +148,11 @@ build_checkout() {
 }
 
 install_package() {
-  if [ -n "$release_url" ]; then fetch_release; else build_checkout; fi
   echo "Installing ${package##*/} ..."
   if [ "$kind" = deb ]; then
     apt_install --reinstall "$package"
+    # The package warns if another installation hides it.
+    grep '^Warning: .* hides ' "$work/log" >&2 || true
   else
     require_libatomic
     mkdir -p "$prefix"
@@ -158,10 +160,8 @@ install_package() {
   fi
 }
 
-is_node() {
-  [ -e /etc/swarmkit/swarmd.conf ] || [ -e /var/lib/swarmd/certificates/swarm-node.crt ] ||
-    systemctl --quiet is-active swarmd.service 2>/dev/null
-}
+is_running() { systemctl --quiet is-active swarmd.service 2>/dev/null; }
+is_node() { [ -e /etc/swarmkit/swarmd.conf ] || [ -e /var/lib/swarmd/certificates/swarm-node.crt ] || is_running; }
 
 is_docker_node() {
   timeout 30 docker --host unix:///run/docker.sock info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null |
@@ -173,7 +173,7 @@ is_unfinished() {
   [ -e "$state/unfinished" ] && [ -x "$prefix/bin/swarmctl" ] || return 1
   # "up" enables the unit before the first start, and disables it if that start fails.
   if ! systemctl --quiet is-enabled swarmd.service; then
-    systemctl --quiet is-active swarmd.service && return 1
+    is_running && return 1
     return 0
   fi
   $dry_run || systemctl start swarmd.service || return 1
@@ -182,6 +182,24 @@ is_unfinished() {
   labels=$("$@" cluster inspect --format '{{json .Spec.Labels}}') || return 1
   case $labels in *'"swarmkit.ts.defaults":"docker"'*) return 1 ;; esac
   [ "$(echo "$nodes" | wc -l)" -eq 1 ] && [ -z "$services" ]
+}
+
+# Decides what to do on a host that has a node's settings or state.
+inspect_node() {
+  if ! swarmd --version >/dev/null 2>&1 && ! is_running; then
+    $client_only || fail "this host has a node's settings, but no swarmd; add --client-only, then run 'sudo swarmctl up --local'"
+  elif $upgrades; then
+    return
+  elif ! $client_only && is_unfinished; then
+    resumes=true
+  elif $client_only || is_running; then
+    # Replacing the programs would upgrade or downgrade the node.
+    echo "SwarmKit is already installed on this node, so nothing was changed.
+To check it, run 'sudo swarmctl doctor'. To upgrade it, repeat this command with --upgrade."
+    exit 0
+  else
+    fail "this host has a node's settings, but swarmd is not running; run 'sudo swarmctl up --local' to start it"
+  fi
 }
 
 inspect_host() {
@@ -196,7 +214,7 @@ inspect_host() {
   if [ "$(id -u)" != 0 ] && $client_only; then
     prefix=$HOME/.local state=$HOME/.cache/swarmkit-install
   elif [ "$(id -u)" != 0 ] && ! $dry_run; then
-    fail "creating a swarm requires root; repeat this command with sudo, or add --client-only"
+    fail "this requires root; repeat this command with sudo, or use --client-only"
   elif has dpkg && has apt-get; then
     kind=deb prefix=/usr
   fi
@@ -218,34 +236,35 @@ print_plan() {
   elif $has_node; then echo "  - build SwarmKit from a temporary copy of this checkout"
   else echo "  - build SwarmKit from a temporary copy of this checkout, with a temporary Node.js $node_version"
   fi
+  if $upgrades; then
+    echo "  - run 'swarmctl up --local --upgrade' with that package, which restarts swarmd and keeps the tasks running"
+    return
+  fi
   $resumes || echo "  - install swarmctl and swarmd in $prefix/bin"
   [ "$kind" != deb ] || echo "  - complete any interrupted dpkg run, and install missing dependencies with apt"
   $client_only || echo "  - run 'swarmctl $up_arguments', which installs Docker Engine and
-    other requirements if they are missing, opens the swarm's ports in ufw, and creates a swarm"
+    other requirements if they are missing, opens unused ports 80 and 443 in an active ufw, and creates a swarm${SUDO_USER:+
+    that $SUDO_USER can use without sudo, which is equivalent to root access}"
 }
 
 main() {
-  client_only=false dry_run=false resumes=false
+  client_only=false upgrades=false dry_run=false resumes=false
   for argument; do
     case $argument in
       --client-only) client_only=true ;;
+      --upgrade) upgrades=true ;;
       --dry-run) dry_run=true ;;
       -h | --help) usage && return ;;
-      *) fail "unknown argument $argument; use --client-only, --dry-run or --help" ;;
+      *) fail "unknown argument $argument; use --client-only, --upgrade, --dry-run or --help" ;;
     esac
   done
+  if $client_only && $upgrades; then fail "--upgrade applies to a node; to upgrade a client, pass only --client-only"; fi
   inspect_host
-  # Replacing the system's programs would upgrade or downgrade the node.
   if { ! $client_only || [ "$(id -u)" = 0 ]; } && is_node; then
-    if $client_only || ! is_unfinished; then
-      echo "This host already has a swarm node or its settings, so nothing was changed.
-To check it, run 'sudo swarmctl doctor'. To start or repair it, run 'sudo swarmctl up --local'.
-To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release latest, --release URL or --package FILE."
-      return
-    fi
-    resumes=true
-  fi
-  if ! $client_only && is_docker_node; then
+    inspect_node
+  elif $upgrades; then
+    fail "this host is not a node; omit --upgrade, or use --client-only"
+  elif ! $client_only && is_docker_node; then
     fail "this host is a node of a Docker swarm; add --client-only, and see docs/how-to/migrate-from-docker.md"
   fi
   print_plan
@@ -260,7 +279,16 @@ To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release latest, -
   trap 'exit 1' HUP INT TERM
   rm -rf "$work"
   mkdir -m 700 "$work"
-  if ! $resumes; then install_package; elif [ "$kind" = deb ]; then apt_install; fi
+  if $resumes; then [ "$kind" != deb ] || apt_install
+  elif [ -n "$release_url" ]; then fetch_release
+  else build_checkout
+  fi
+  if $upgrades; then
+    swarmctl up --local --upgrade --package "$package" || fail "the upgrade failed; fix the error above, then repeat this command"
+    echo "To upgrade other hosts to this release, run: swarmctl up --local HOST... --upgrade"
+    return
+  fi
+  $resumes || install_package
   "$prefix/bin/swarmctl" --version
   if $client_only; then
     program=$prefix/bin/swarmctl
@@ -271,7 +299,7 @@ To upgrade it, run 'sudo swarmctl up --local --upgrade' with --release latest, -
   : >"$state/unfinished"
   sync "$state/unfinished" "$state"
   # shellcheck disable=SC2086 # The arguments are separate words.
-  "$prefix/bin/swarmctl" $up_arguments || fail "the swarm is not ready; fix the error above, then repeat this command"
+  "$prefix/bin/swarmctl" $up_arguments || fail "the swarm is not ready; fix the error above, then repeat this command, or add options to 'sudo swarmctl $up_arguments'"
   rm "$state/unfinished"
   echo "Installed. To serve applications over HTTPS, run: swarmctl gateway enable --email ADDRESS"
 }

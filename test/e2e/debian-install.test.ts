@@ -143,7 +143,18 @@ describe.skipIf(!isPossible)("install.sh", () => {
     write(hosts.host("first"), "/var/lib/swarmkit-install/unfinished", "");
     expect(await install()).toEqual(unchanged);
     expect(await readDefaults()).toBe("docker\n");
+    expect(await install("--upgrade")).toMatchObject({ hasPassed: true });
     expect(await ssh("first", "systemctl show --property=MainPID swarmd")).toBe(pid);
+  });
+
+  test("fails on a node that is stopped or has lost its programs", async () => {
+    const failure = (text: string) => ({ hasPassed: false, output: expect.stringContaining(text) });
+    await ssh("first", "rm -r /var/lib/swarmkit-install; systemctl stop swarmd");
+    expect(await install()).toEqual(failure("swarmd is not running"));
+    await ssh("first", "mv /usr/bin/swarmd /root/");
+    expect(await install()).toEqual(failure("add --client-only"));
+    expect((await install("--client-only --dry-run")).output).toContain("install swarmctl and");
+    await ssh("first", "mv /root/swarmd /usr/bin/; systemctl start swarmd");
   });
 });
 
