@@ -7,11 +7,18 @@ import { translateTraefikLabels } from "../gateway/traefik-labels.ts";
 import { repositoryOf } from "../image-name.ts";
 import { routesPolicy } from "../policies/service-policies.ts";
 import { stackOf } from "../stack/labels.ts";
+import { cacheByIdentity } from "../swarm-state.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
 
-/** Bounds the leader's work for one service. */
-const labelsMax = 500;
-const routesShownMax = 20;
+const middlewareLabel = /^traefik\.http\.middlewares\./i;
+
+const findMiddlewareLabels = cacheByIdentity((specs: readonly ServiceSpec[]) =>
+  Object.fromEntries(
+    specs.flatMap((spec) =>
+      Object.entries(labelsOf(spec)).filter(([key]) => middlewareLabel.test(key)),
+    ),
+  ),
+);
 
 export function findIgnoredLabels(
   { after, name }: ProposedService,
@@ -26,16 +33,14 @@ export function findIgnoredLabels(
       remedy: "unless your Traefik uses its Docker provider, move the labels under deploy",
     };
   }
-  const shared = proposal
-    .findSpecs(listMiddlewareStacks, stackOf({ spec: after }) ?? "")
-    .map(labelsOf);
-  const count = [labels, ...shared].reduce((sum, each) => sum + Object.keys(each).length, 0);
+  const shared = findMiddlewareLabels(
+    proposal.findSpecs(listMiddlewareStacks, stackOf({ spec: after }) ?? ""),
+  );
   const [port, ...otherPorts] = new Set(after.endpoint?.ports.map((it) => it.targetPort));
   const service = { labels, shared, port: otherPorts.length === 0 ? port : undefined };
-  const routes = count > labelsMax ? [] : translateTraefikLabels(service);
   return {
     reason: `service ${name} has Traefik's labels, but the swarm runs no Traefik that reads them`,
-    remedy: toRemedy(routes.length > routesShownMax ? [] : routes),
+    remedy: toRemedy(translateTraefikLabels(service)),
   };
 }
 
@@ -48,7 +53,11 @@ function toRemedy(routes: readonly string[]): string {
   const blanks = /<[^>]+>/.test(text)
     ? "replace or remove each <...>, which could not be translated, and "
     : "";
-  return `to use the gateway instead, ${blanks}add this to its deploy.labels: ${routesPolicy.label}: ${value}`;
+  // Traefik's PathPrefix also matches part of a segment.
+  const paths = routes.some((route) => /^[^/:]+\/.* (allow|auth|forward-auth)=/.test(route))
+    ? "check that each restriction covers enough (/admin does not match /admin.php), "
+    : "";
+  return `to use the gateway instead, ${paths}${blanks}add this to its deploy.labels: ${routesPolicy.label}: ${value}`;
 }
 
 function labelsOf({ annotations, task }: ServiceSpec): Readonly<Record<string, string>> {
@@ -71,8 +80,6 @@ function listProxyKeys({ annotations, task: { container } }: ServiceSpec): reado
 }
 
 function listMiddlewareStacks(spec: ServiceSpec): readonly string[] {
-  const defines = Object.keys(labelsOf(spec)).some((key) =>
-    /^traefik\.http\.middlewares\./i.test(key),
-  );
+  const defines = Object.keys(labelsOf(spec)).some((key) => middlewareLabel.test(key));
   return defines ? [stackOf({ spec }) ?? ""] : [];
 }

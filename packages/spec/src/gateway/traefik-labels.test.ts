@@ -9,7 +9,7 @@ const seed = 118;
 function translate(lines, port = 80, shared = []) {
   const toLabels = (entries) =>
     Object.fromEntries(entries.map((it) => `traefik.http.${it}`.split(/=(.*)/s, 2)));
-  return translateTraefikLabels({ labels: toLabels(lines), port, shared: [toLabels(shared)] });
+  return translateTraefikLabels({ labels: toLabels(lines), port, shared: toLabels(shared) });
 }
 
 const host = "routers.r.rule=Host(`a.test`)";
@@ -21,6 +21,12 @@ test.each([
   [[host, "services.s.loadbalancer.server.scheme=https"], ["a.test:<PORT>"]],
   [[host, "routers.r.service=api@internal"], ["a.test:<PORT>"]],
   [[host, "routers.r.entrypoints=websecure,vpn"], ["a.test:80 <entry point vpn>"]],
+  [[host, "routers.r.tls.certresolver=le", "routers.r.tls.domains[0].main=a.test"], ["a.test:80"]],
+  [[host, "routers.r.tls.options=mtls@file"], ["a.test:80 <tls.options>"]],
+  [
+    [host, "services.s.loadbalancer.sticky.cookie=true"],
+    ["a.test:80 <loadbalancer.sticky.cookie>"],
+  ],
   [["routers.r.rule=PathPrefix(`/api/`)"], ["<HOST>/api:80"]],
   [["routers.r.rule=Host(`a.test`) && ClientIP(`10.0.0.1`)"], ["<HOST/PATH>:80"]],
   [["routers.r.rule=Host(`a.test:80 redirect=b.test`)"], ["<HOST/PATH>:80"]],
@@ -45,10 +51,10 @@ test.each([
   [
     [
       ...guarded,
-      "middlewares.m.forwardauth.address=http://user:password@sso:4180",
+      "middlewares.m.forwardauth.address=http://user:password@sso:9091/api/check?key=secret",
       "middlewares.m.forwardauth.authResponseHeaders=X-Id",
     ],
-    ["a.test:80 forward-auth=<ROUTE OF THE AUTHENTICATOR> auth-header=X-Id"],
+    ["a.test:80 forward-auth=<AUTHENTICATOR HOST>/api/check auth-header=X-Id"],
   ],
   [[...guarded, "middlewares.m.stripprefix.prefixes=/api"], ["a.test:80 <middleware m>"]],
 ])("%j", (lines, routes) => {
@@ -68,6 +74,14 @@ test("the middlewares of other services become valid options", () => {
   const options = 'strip-path header=cache-control:"no-store, private" body-limit=2000000';
   expect(routes).toEqual([`a.test/api:80 ${options}`, `b.test/api:80 ${options}`]);
   expect(routes.map(parseRoute)).toMatchObject([{ ok: true }, { ok: true }]);
+});
+
+test("the size of the labels times the number of routes is limited", () => {
+  const names = `routers.r.middlewares=${Array.from({ length: 5000 }, (_, index) => index)}`;
+  const hosts = Array.from({ length: 40 }, (_, index) => `\`h${index}.test\``);
+  expect(translate([host, names])).toHaveLength(1);
+  expect(translate([`routers.r.rule=Host(${hosts})`])).toHaveLength(40);
+  expect(translate([`routers.r.rule=Host(${hosts})`, names])).toEqual([]);
 });
 
 test("a route with a placeholder is refused", () => {

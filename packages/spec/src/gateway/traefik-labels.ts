@@ -1,6 +1,7 @@
 // Translates Traefik's labels into routes. What has no equivalent becomes a <placeholder>, which is not a valid route.
 // A pasted translation therefore cannot serve a site without one of its restrictions.
 
+import { formatHeader } from "../policies/route-values.ts";
 import { parseRoute } from "../policies/routes-type.ts";
 import { parseTraefikRule } from "./traefik-rule.ts";
 
@@ -12,37 +13,50 @@ export interface TraefikService {
   readonly labels: Labels;
   /** The port to use if the labels name none. */
   readonly port: number | undefined;
-  /** The labels of the other services that can define its middlewares. */
-  readonly shared: readonly Labels[];
+  /** The labels with which the stack's services define middlewares. */
+  readonly shared: Labels;
 }
 
 const publicEntryPoint = /^(web|https?|web-?secured?|secure)$/i;
 const secureEntryPoint = /https|secure/i;
+/** The settings of routers and services that a route expresses, or that the gateway does not need. */
+const coveredSetting =
+  /^(rule|entrypoints|middlewares|service|priority|tls|tls\.(certresolver|domains.*)|loadbalancer\.(server\.(port|scheme)|passhostheader|healthcheck\..*))$/;
+/** Bounds the leader's work and the result: the size of the labels, times the number of routes. */
+const charactersMax = 128 * 1024;
 
-/** Returns the routes in the syntax of `--route`. */
+/** Returns the routes in the syntax of `--route`, or none if the labels are too large. */
 export function translateTraefikLabels({
   labels,
   port,
   shared,
 }: TraefikService): readonly string[] {
-  const own = toSettings([labels]);
-  const middlewares = select(toSettings([...shared, labels]), "http.middlewares");
+  const [own, all] = [toSettings(labels), toSettings({ ...shared, ...labels })];
+  const size = all.entries().reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+  if (size > charactersMax) return [];
+  const middlewares = groupByName(select(all, "http.middlewares"));
+  const services = groupByName(select(own, "http.services"));
   const routers = [...groupByName(select(own, "http.routers")).values()];
   // The gateway redirects HTTP, so a router for HTTP counts only if HTTPS has none with its rule.
   const secureRules = new Set(routers.filter(isSecure).map((router) => router.get("rule")));
-  const routes = routers
+  const targets = routers
     .filter((router) => isSecure(router) || !secureRules.has(router.get("rule")))
-    .flatMap((router) => {
-      const target = findTarget(router, groupByName(select(own, "http.services")), port);
-      const unknown = split(router.get("entrypoints")).filter((it) => !publicEntryPoint.test(it));
-      return listTargets(router.get("rule")).map(({ host, path }) =>
-        [
-          `${host}${path}:${target}`,
-          ...unknown.map((name) => `<entry point ${name}>`),
-          ...translateMiddlewares(split(router.get("middlewares")), middlewares, path),
-        ].join(" "),
-      );
-    });
+    .flatMap((router) => listTargets(router.get("rule")).map((it) => ({ ...it, router })));
+  if (size * targets.length > charactersMax) return [];
+  const routes = targets.map(({ host, path, router }) => {
+    const service = findService(router, services);
+    const unknown = split(router.get("entrypoints")).filter((it) => !publicEntryPoint.test(it));
+    // `tls.options` can require client certificates.
+    const others = [...router.keys(), ...(service?.keys() ?? [])].filter(
+      (key) => !coveredSetting.test(key),
+    );
+    return [
+      `${host}${path}:${findPort(service, port)}`,
+      ...unknown.map((name) => `<entry point ${name}>`),
+      ...others.map((key) => `<${key}>`),
+      ...translateMiddlewares(split(router.get("middlewares")), middlewares, path),
+    ].join(" ");
+  });
   return [...new Set(routes)];
 }
 
@@ -57,18 +71,18 @@ function listTargets(rule = ""): readonly { readonly host: string; readonly path
   return targets.length > 0 && isValid ? targets : [{ host: "<HOST/PATH>", path: "" }];
 }
 
-function findTarget(
+/** Without any service in the labels, Traefik creates one with no settings. */
+function findService(
   router: Settings,
   services: ReadonlyMap<string, Settings>,
-  fallback: number | undefined,
-): string {
+): Settings | undefined {
   const name = router.get("service");
-  const service =
-    name === undefined && services.size === 1
-      ? services.values().next().value
-      : services.get(toLocalName(name ?? ""));
-  const isImplicit = service !== undefined || (name === undefined && services.size === 0);
-  const port = service?.get("loadbalancer.server.port") ?? (isImplicit ? fallback : undefined);
+  if (name !== undefined) return services.get(toLocalName(name));
+  return services.size > 1 ? undefined : (services.values().next().value ?? new Map());
+}
+
+function findPort(service: Settings | undefined, fallback: number | undefined): string {
+  const port = service && (service.get("loadbalancer.server.port") ?? fallback);
   // The gateway connects to tasks without TLS.
   const isPlain = service?.get("loadbalancer.server.scheme") !== "https";
   return isPlain && /^\d+$/.test(`${port}`) ? `${port}` : "<PORT>";
@@ -77,24 +91,23 @@ function findTarget(
 /** Expands chains. Each middleware is visited once, so a cycle ends. */
 function translateMiddlewares(
   names: readonly string[],
-  middlewares: Settings,
+  middlewares: ReadonlyMap<string, Settings>,
   path: string,
 ): readonly string[] {
-  const queue = new Set(names);
-  const options: string[] = [];
+  const queue = new Set(names.map(toLocalName));
+  const options = new Set<string>();
+  let allowLists = 0;
   for (const name of queue) {
-    const settings = select(middlewares, toLocalName(name));
-    for (const link of split(settings.get("chain.middlewares"))) queue.add(link);
+    const settings = middlewares.get(name) ?? new Map<string, string>();
+    for (const link of split(settings.get("chain.middlewares"))) queue.add(toLocalName(link));
     const translated = [...settings].map(([key, value]) => translateSetting(key, value, path));
-    const isComplete = translated.length > 0 && !translated.includes(undefined);
-    options.push(...translated.flatMap((words) => words ?? []));
-    if (!isComplete) options.push(`<middleware ${name}>`);
+    for (const word of translated.flatMap((words) => words ?? [])) options.add(word);
+    if (translated.length === 0 || translated.includes(undefined))
+      options.add(`<middleware ${name}>`);
+    if (isAllowList(settings)) allowLists += 1;
   }
-  const ranges = queue
-    .values()
-    .filter((name) => isAllowList(select(middlewares, toLocalName(name))));
   // A client must be on every list of Traefik's, but in only one of a route's ranges.
-  return [...new Set(options), ...(ranges.toArray().length > 1 ? ["<common ranges>"] : [])];
+  return [...options, ...(allowLists > 1 ? ["<common ranges>"] : [])];
 }
 
 function isAllowList(middleware: Settings): boolean {
@@ -104,12 +117,16 @@ function isAllowList(middleware: Settings): boolean {
 /** Returns undefined if the setting has no equivalent. Never returns a password. */
 function translateSetting(key: string, value: string, path: string): readonly string[] | undefined {
   const header = /^headers\.customresponseheaders\.(.+)/.exec(key)?.[1];
-  if (header !== undefined) return toOptions("header", [`${header}:${value}`]);
+  if (header !== undefined) return toOptions("header", [formatHeader({ name: header, value })]);
   if (/^(chain|redirectscheme|retry)\./.test(key)) return [];
   if (/^ip(allow|white)list\.sourcerange$/.test(key)) return toOptions("allow", split(value));
   if (/^basicauth\.(users|usersfile|realm)$/.test(key)) return ["auth=<SECRET>"];
-  if (/^forwardauth\.(address|trustforwardheader)$/.test(key))
-    return ["forward-auth=<ROUTE OF THE AUTHENTICATOR>"];
+  if (key === "forwardauth.trustforwardheader") return [];
+  // Without its path, the address could lead to a login page, whose status 200 would admit everyone.
+  if (key === "forwardauth.address")
+    return [
+      `forward-auth=<AUTHENTICATOR HOST>${/^\w+:\/\/[^/?#]*([^?#]*)/.exec(value)?.[1] ?? ""}`,
+    ];
   if (key === "forwardauth.authresponseheaders") return toOptions("auth-header", split(value));
   if (key === "buffering.maxrequestbodybytes") return toOptions("body-limit", [value]);
   const isStripped = split(value).some((prefix) => prefix.replace(/\/$/, "") === path);
@@ -117,12 +134,8 @@ function translateSetting(key: string, value: string, path: string): readonly st
 }
 
 function toOptions(name: string, values: readonly string[]): readonly string[] | undefined {
-  const options = values.map((value) => {
-    const text = name === "header" ? value.replace(/:(.*[\s,].*)/, ':"$1"') : value;
-    return `${name}=${text}`;
-  });
-  const isValid = (option: string): boolean =>
-    !/"/.test(values.join()) && parseRoute(`a:1 forward-auth=b ${option}`).ok;
+  const options = values.map((value) => `${name}=${value}`);
+  const isValid = (option: string): boolean => parseRoute(`a:1 forward-auth=b ${option}`).ok;
   return options.length > 0 && options.every(isValid) ? options : undefined;
 }
 
@@ -136,9 +149,9 @@ function toLocalName(name: string): string {
   return name.toLowerCase().replace(/@(docker|swarm)$/, "");
 }
 
-function toSettings(sources: readonly Labels[]): Settings {
-  const entries = sources.flatMap((labels) => Object.entries(labels));
-  return select(new Map(entries.map(([key, value]) => [key.toLowerCase(), value])), "traefik");
+function toSettings(labels: Labels): Settings {
+  const entries = Object.entries(labels).map(([key, value]) => [key.toLowerCase(), value] as const);
+  return select(new Map(entries), "traefik");
 }
 
 function select(settings: Settings, prefix: string): Settings {
