@@ -6,6 +6,7 @@ import { certificateRecords } from "@swarmkit/spec/gateway";
 import { formatLoan, listLoans } from "@swarmkit/spec/loans";
 import { listMembers } from "@swarmkit/spec/pods";
 import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
+import { readDnsProvider } from "../gateway/dns-settings.ts";
 import { receiverRecords } from "../notify/records.ts";
 import { findGateway } from "../records/gateway.ts";
 import { readProject, type Stamp } from "../records/projects.ts";
@@ -141,6 +142,11 @@ function listRegistriesAndCertificates(view: ReadView): readonly OffboardingAdvi
         )
         .map(({ spec }) => spec.annotations.name),
       "swarmctl service update SERVICE --with-registry-auth",
+    ),
+    ...when(
+      Object.keys(readDnsProvider(view).credentials).length > 0,
+      "Replace the DNS provider's credentials, and revoke the old ones, with which anyone can get certificates for your domains.",
+      "swarmctl gateway enable --dns-credentials FILE",
     ),
     ...forNames(
       "Upload these certificates with new keys, and revoke the old ones",
