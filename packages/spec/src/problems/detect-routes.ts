@@ -4,7 +4,7 @@ import { findAuthenticatorFault } from "../gateway/authenticators.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { isAvailable } from "../health.ts";
 import { isWanted } from "../liveness.ts";
-import { routeKey } from "../policies/routes-type.ts";
+import { type Route, routeKey } from "../policies/routes-type.ts";
 import { inForce } from "../releases/in-force.ts";
 import { nameSome } from "../text/index.ts";
 import { serviceName } from "../text/names.ts";
@@ -17,9 +17,20 @@ export function detectClosedRoutes(
   facts: SwarmFacts,
 ): Verdicts<"authenticator-unavailable"> {
   const routes = routesOf(inForce(facts.state, service).spec);
+  if (routes.every(({ forwardAuth }) => forwardAuth === undefined)) return [];
+  const { state, wholeState = state } = facts;
+  const served = Map.groupBy(
+    wholeState
+      .find("service", { by: "all" })
+      .flatMap((owner) =>
+        routesOf(inForce(wholeState, owner).spec).map((route) => ({ owner, route })),
+      ),
+    ({ route }) => routeKey(route),
+  );
   const closed = [...Map.groupBy(routes, ({ forwardAuth }) => forwardAuth)].flatMap(
     ([address, guarded]) => {
-      const reason = address === undefined ? undefined : explain(address, facts);
+      const reason =
+        address === undefined ? undefined : explain(address, served.get(address)?.[0], facts);
       return reason === undefined ? [] : { keys: guarded.map(routeKey), reason };
     },
   );
@@ -30,20 +41,19 @@ export function detectClosedRoutes(
   return [{ ...found, severity: "error", reasons: closed.map(({ reason }) => reason) }];
 }
 
-function explain(address: string, { isPartial, state }: SwarmFacts): Reason | undefined {
-  const [found] = state.find("service", { by: "all" }).flatMap((service) =>
-    routesOf(inForce(state, service).spec)
-      .filter((route) => routeKey(route) === address)
-      .map((route) => ({ route, service })),
-  );
-  if (found === undefined && isPartial) {
-    const why = `the authenticator ${address} is not a route of your stacks, and may be missing or down`;
-    return { why, remedy: "check forward-auth, or ask an administrator" };
-  }
+function explain(
+  address: string,
+  found: { readonly owner: Service; readonly route: Route } | undefined,
+  { state, wholeState = state }: SwarmFacts,
+): Reason | undefined {
   const fault = findAuthenticatorFault(address, found?.route);
   if (found === undefined || fault !== undefined) return fault;
-  const tasks = state.find("task", { by: "service", serviceId: found.service.id });
+  const tasks = wholeState.find("task", { by: "service", serviceId: found.owner.id });
   if (tasks.some((task) => isWanted(task) && isAvailable(task.status))) return undefined;
-  const why = `its authenticator, service ${serviceName(found.service)}, has no healthy task`;
+  if (state.get("service", found.owner.id) === undefined) {
+    const why = `its authenticator ${address} has no healthy task`;
+    return { why, remedy: "ask an administrator to start or repair it" };
+  }
+  const why = `its authenticator, service ${serviceName(found.owner)}, has no healthy task`;
   return { why, remedy: "start or repair that service" };
 }

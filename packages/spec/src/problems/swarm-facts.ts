@@ -12,6 +12,8 @@ export interface SwarmSources {
   readonly nodes: readonly Node[];
   /** Set for a deployer, to whom the records of the whole swarm seem not to exist. */
   readonly isPartial?: boolean;
+  /** Includes what `state` hides from a user, so a problem must name none of its objects. */
+  readonly wholeState?: SwarmState;
   /** Empty without a gateway. */
   readonly listCertificates?: () => readonly CertificateStatus[];
   readonly listNodeGroups?: () => readonly Record<"id" | "name" | "error" | "warning", string>[];

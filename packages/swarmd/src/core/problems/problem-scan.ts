@@ -124,6 +124,7 @@ export class ProblemScan {
       state,
       nowMs,
       isPartial,
+      wholeState: this.#track(view),
       nodes: view.find("node", { by: "all" }).map((node) => withManagerStatus(node, this.#members)),
       listNodeGroups: () => [...listRecords(state, groupRecords).values()],
       listCertificates: () => {
