@@ -76,10 +76,11 @@ function checkClaim(route: Route, foreign: readonly Route[], place: Place): Prob
     );
   if (grants.length === 0) return problem(place, `route ${key} is not granted, and ${advice}`);
   if (isWildcardHost(route.host)) return checkWildcardClaim(route, rivals, grants, place);
+  const wildcard = wildcardOf(route.host);
   // Another stack's wildcard serves the host, or that stack lets the host's owner decide who may log in.
   const isRelied = foreign.some(
-    ({ forwardAuth = "", host }) =>
-      host === wildcardOf(route.host) || isBelow(forwardAuth, route.host),
+    ({ forwardAuth, host }) =>
+      host === wildcard || (forwardAuth !== undefined && isBelow(forwardAuth, route.host)),
   );
   // A longer path takes requests away from a shorter one, so the grant must be more specific than the rival's route.
   const isFree = (grant: string): boolean =>

@@ -128,8 +128,8 @@ function checkOptions(
   }
   const known = new Set(before.map(formatRoute));
   const changed = routes.filter((route) => !known.has(formatRoute(route)));
-  const all = [...others, ...routesOf(spec)];
-  const looping = changed.find((route) => redirectsToItself(route, all));
+  const byHost = Map.groupBy([...others, ...routesOf(spec)], ({ host }) => host);
+  const looping = changed.find((route) => redirectsToItself(route, byHost));
   if (looping !== undefined) {
     const why = "its redirects lead back to it; change or remove the other redirect first";
     return refuse("invalid-argument", `route ${routeKey(looping)}: ${why}`);
@@ -154,15 +154,14 @@ function checkSupport(changed: readonly Route[], view: ReadView): Refusal | unde
 }
 
 /** Browsers cache a permanent redirect, so a loop would outlast its correction. */
-function redirectsToItself(start: Route, routes: readonly Route[]): boolean {
+function redirectsToItself(start: Route, byHost: ReadonlyMap<string, readonly Route[]>): boolean {
   const visited = new Set<Route>();
   let route: Route | undefined = start;
   while (route?.redirect !== undefined && !visited.has(route)) {
     visited.add(route);
     const name: string = route.redirect;
-    const host = routes.some((it) => it.host === name) ? name : wildcardOf(name);
-    [route] = routes
-      .filter((it) => it.host === host && `${start.path}/`.startsWith(`${it.path}/`))
+    [route] = (byHost.get(name) ?? byHost.get(wildcardOf(name)) ?? [])
+      .filter((it) => `${start.path}/`.startsWith(`${it.path}/`))
       .sort((a, b) => b.path.length - a.path.length);
   }
   return visited.size > 0 && route === start;
