@@ -16,7 +16,7 @@ import {
   chooseDns,
   type DnsFlags,
   dnsFlags,
-  remindOfManagers,
+  reportUnchecked,
 } from "../../operations/gateway/dns-flags.ts";
 import {
   defaultImage,
@@ -116,7 +116,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     if (flags.ipv6 === true) await warnOfOlderEngines(context);
     if (dnsChange !== undefined) await client.call("ConfigureAcmeDns", dnsChange);
     await client.call("ConfigureAcme", { acme });
-    if (flags.dns && dnsChange?.dns) await remindOfManagers(context, flags.dns);
+    if (dnsChange?.dns) await reportUnchecked(context, flags);
     const { service } = await (old === undefined
       ? submit(context, "CreateService", { spec })
       : submit(context, "UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));

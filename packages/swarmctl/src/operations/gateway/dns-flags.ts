@@ -91,11 +91,17 @@ export async function chooseDns(
   return { dns, credentials };
 }
 
-/** Only the leader can check that it has the provider's program. */
-export async function remindOfManagers(
+/** Only an order tests the credentials, and only the leader has checked that it has the provider's program. */
+export async function reportUnchecked(
   { client, report }: CommandContext,
-  provider: string,
+  { dns: provider, dnsCredentials }: FlagValues<DnsFlags>,
 ): Promise<void> {
+  if (dnsCredentials !== undefined) {
+    const text =
+      "New DNS credentials are tested with a certificate order, as soon as a route needs them; 'swarmctl gateway status' shows any failure.";
+    report({ kind: "info", text });
+  }
+  if (provider === undefined) return;
   const others = (await client.call("ListNodes", {})).nodes
     .filter(({ managerStatus }) => managerStatus?.leader === false)
     .map(({ description, id }) => description?.hostname || id);

@@ -10,13 +10,14 @@ import { earliest, type Millis } from "../lib/time.ts";
 import { listRoutes } from "../records/gateway.ts";
 import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
+import { findAcme } from "./certificate-store.ts";
 
 export class CertificateChooser {
   readonly records: ReadonlyMap<string, CertificateRecord>;
   readonly #now: Millis;
   /** By DNS name, which may be a wildcard. The certificate that expires last comes first. */
   readonly #uploaded = new Map<string, CertificateRecord[]>();
-  /** The issued certificates of the wildcards that have a route, by name. */
+  /** The current CA's certificates for the wildcards that have a route, by name. */
   readonly #shared = new Map<string, CertificateRecord>();
 
   constructor(view: ReadView, now: Millis) {
@@ -28,9 +29,11 @@ export class CertificateChooser {
         this.#uploaded.set(name, [...(this.#uploaded.get(name) ?? []), record]);
       }
     }
+    const { directoryUrl } = findAcme(view);
     for (const { host } of listRoutes(view)) {
       const record = isWildcardHost(host) ? this.#findIssued(host) : undefined;
-      if (record !== undefined && now < sharingEnd(record)) this.#shared.set(host, record);
+      if (record?.directoryUrl === directoryUrl && now < sharingEnd(record))
+        this.#shared.set(host, record);
     }
   }
 

@@ -33,7 +33,9 @@ function prepare(...hosts: string[]) {
     view,
     unroute: (it) => api.change((tx) => tx.remove("service", ids[hosts.indexOf(it)])),
     configure: (dns, credentials = "") =>
-      api.change((tx) => configureDns(tx, { dns: dns && { ...settings, ...dns }, credentials })),
+      api.change((tx) =>
+        configureDns(tx, { dns: dns && { ...settings, ...dns }, credentials }, testEpoch),
+      ),
     due: (days = 1) => planOrders(view(), testEpoch + days * dayMs).dueHosts,
     served: (days = 1) =>
       new CertificateChooser(view(), testEpoch + days * dayMs).choose(host)?.name,
@@ -102,17 +104,50 @@ test("a certificate is ordered again when its kind of challenge changes", () => 
   configure({ domains: ["example.com"] });
   expect(due()).toEqual([host]);
   issue(host, "hook");
-  configure({ domains: ["example.com"] }, "DNS_TOKEN=new");
+  configure({ domains: ["example.com"], timeoutMs: 1000 });
   expect(due()).toEqual([]);
   configure(undefined);
   expect(due()).toEqual([host]);
+});
+
+test("new credentials are tested with one order, and repeated ones with none", () => {
+  const { configure, due, issue } = prepare("other.org", host, wildcard, "example.com");
+  const dns = { domains: ["example.com"] };
+  configure(dns, "DNS_TOKEN=old");
+  for (const it of due()) issue(it, it === "other.org" ? "" : "hook");
+  configure(dns, "DNS_TOKEN=old");
+  expect(due()).toEqual([]);
+  configure(dns, "DNS_TOKEN=new");
+  expect(due()).toEqual([expect.stringMatching(/^(\*\.)?example\.com$/)]);
+});
+
+test("a host waits for its wildcard's order, unless that fails", () => {
+  const { api, configure, due } = prepare(host, wildcard);
+  configure({});
+  const { finish, next } = lead(api);
+  const jobs = next();
+  expect([jobs.map((it) => it.host), next()]).toEqual([[wildcard], []]);
+  finish(jobs[0], { kind: "failed", failure: { type: "caa", detail: "" } });
+  expect(due(0)).toEqual([host]);
+});
+
+test("a host does not stay with an earlier CA because its wildcard does", () => {
+  const { api, configure, due, issue, served } = prepare(host, wildcard);
+  configure({});
+  issue(wildcard, "hook");
+  configure(undefined);
+  const settings = { directoryUrl: "https://other.test", email: "", rootsPem: "" };
+  api.change((tx) => configureAcme(tx, settings, {}));
+  expect([served(), due()]).toEqual([wildcard, [host]]);
 });
 
 test("a host shares a routed wildcard's certificate, and keeps it until it has its own", () => {
   const { configure, due, issue, served, unroute } = prepare(host, wildcard);
   configure({});
   issue(wildcard, "hook");
-  expect([served(), due(), due(61), due(76)]).toEqual([wildcard, [], [wildcard], [host, wildcard]]);
+  expect([served(), due(), due(61)]).toEqual([wildcard, [], [wildcard]]);
+  configure(undefined);
+  expect([due(74), due(76)]).toEqual([[], [host]]);
   unroute(wildcard);
   expect([served(), due()]).toEqual([wildcard, [host]]);
   issue(host, "hook");

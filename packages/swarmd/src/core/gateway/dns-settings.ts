@@ -5,6 +5,7 @@ import { type AcmeRecord, acmeKey, acmeRecords, parseHostName } from "@swarmkit/
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
+import { listRoutes } from "../records/gateway.ts";
 import {
   putInternalSecret,
   readInternalSecret,
@@ -14,7 +15,9 @@ import { checkFirstUse } from "../records/manager-support.ts";
 import { putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findAcme } from "./certificate-store.ts";
+import { CertificateChooser } from "./choose-certificate.ts";
 import { type DnsCredentials, parseCredentials } from "./dns-credentials.ts";
+import { changeOrder } from "./order-steps.ts";
 
 /** A program's name, never a path. */
 export const dnsProviderPattern: RegExp =
@@ -79,6 +82,7 @@ export function checkDnsRequest(
 export function configureDns(
   tx: WriteTransaction,
   request: ConfigureAcmeDnsRequest,
+  now: Millis,
 ): Outcome<object> {
   const checked = checkDnsRequest(tx, request);
   if (!checked.ok) return checked;
@@ -92,12 +96,27 @@ export function configureDns(
     dnsTimeoutMs: dns?.timeoutMs ?? 0,
   };
   const wanted = { ...toDnsSettings(acme), credentials: dns?.credentials ?? {} };
-  if (isEqual(wanted, readDnsProvider(tx))) return succeed({});
+  const current = readDnsProvider(tx);
+  if (isEqual(wanted, current)) return succeed({});
+  if (!isEqual([wanted.credentials, wanted.server], [current.credentials, current.server]))
+    requestTrial(tx, acme, now);
   if (dns === undefined) removeInternalSecret(tx, credentialsSecret);
   else putInternalSecret(tx, credentialsSecret, JSON.stringify(dns.credentials));
   // A new revision ends every back-off.
   putRecord(tx, acmeRecords, acmeKey, { ...acme, revision: old.revision + 1, pausedUntil: 0 });
   return succeed({});
+}
+
+/** Renews the certificate that expires first, so that wrong credentials become a problem now and not in two months. */
+function requestTrial(tx: WriteTransaction, acme: AcmeRecord, now: Millis): void {
+  const chooser = new CertificateChooser(tx, now);
+  const [first] = listRoutes(tx)
+    .flatMap(({ host }) => {
+      const record = findProviderName(acme, host) ? chooser.choose(host) : undefined;
+      return record?.name === host && !record.isUploaded ? record : [];
+    })
+    .sort((left, right) => left.notAfter - right.notAfter);
+  if (first !== undefined) changeOrder(tx, first.name, { isRenewalRequested: true });
 }
 
 function checkSettings(dns: AcmeDnsSettings): Refusal | undefined {

@@ -1,5 +1,6 @@
 // Turns the CA's errors (RFC 8555, section 6.7) into a cause and a remedy.
 import type { AcmeRecord } from "@swarmkit/spec/gateway";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Millis } from "../lib/time.ts";
 
 export interface OrderFailure {
@@ -64,7 +65,9 @@ function advise(host: string, cause: string): string {
     case "dns":
       return `${host} is not in public DNS: add an A or AAAA record that points to the gateway's nodes`;
     case "dnsProvider":
-      return "the DNS provider could not set the challenge's record: check its credentials and that they cover the zone, and replace them with swarmctl gateway enable --dns-credentials FILE, or limit the provider to its own zones with --dns-domain";
+      return "the DNS provider could not set the challenge's record: check its credentials and that they cover the zone, and replace them with swarmctl gateway enable --dns-credentials FILE, or limit the provider to its own zones with --dns-domain; if the zone is wrong, add --dns-resolver with a public resolver";
+    case "dnsProgram":
+      return `the leader cannot run the DNS provider's program: install it on every manager, and then run ${formatShellLine(["swarmctl", "certificate", "renew", host])}`;
     case "dnsLookup":
       return `the leader cannot find the DNS zone of ${host}: check the domain's delegation, or name another resolver with swarmctl gateway enable --dns-resolver ADDRESS`;
     case "dnsPropagation":

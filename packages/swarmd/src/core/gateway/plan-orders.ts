@@ -6,6 +6,7 @@ import {
   type CertificateRecord,
   isWildcardHost,
   renewalTime,
+  wildcardOf,
 } from "@swarmkit/spec/gateway";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import { findGateway, listRoutes } from "../records/gateway.ts";
@@ -53,8 +54,10 @@ export function planOrders(view: ReadView, now: Millis): OrderPlan {
     .flatMap((host) => chooser.choose(host) ?? [])
     .filter(({ directoryUrl, notAfter }) => directoryUrl === acme.directoryUrl && now < notAfter);
   const times = [...possible, ...removals].map(({ at }) => at);
+  const due = new Set(possible.filter(({ at }) => at <= now).map(({ host }) => host));
   return {
-    dueHosts: possible.filter(({ at }) => at <= now).map(({ host }) => host),
+    // A host waits for its wildcard's order, which may spare it one.
+    dueHosts: [...due].filter((host) => isWildcardHost(host) || !due.has(wildcardOf(host))),
     obsoleteKeys: removals.filter(({ at }) => at <= now).map(({ key }) => key),
     renewable,
     nextAt: earliest(

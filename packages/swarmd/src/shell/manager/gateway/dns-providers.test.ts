@@ -30,7 +30,7 @@ test.each([
 ])("masks the credentials in the output of %s", async (script, why) => {
   write(`${script} >&2; exit 1`);
   await expect(providers.call("present", dns, record, signal)).rejects.toMatchObject({
-    failure: { type: "dnsProvider", detail: `hook on m1: ${why}` },
+    failure: { type: "dnsProvider", detail: `hook on m1, for the zone example.com: ${why}` },
   });
 });
 
@@ -42,4 +42,6 @@ test.each([
   vi.stubEnv("PATH", directory);
   onTestFinished(vi.unstubAllEnvs);
   expect(await providers.check({ ...dns, provider })).toContain(why);
+  const call = providers.call("present", { ...dns, provider, server: "127.0.0.1" }, record, signal);
+  await expect(call).rejects.toMatchObject({ failure: { type: "dnsProgram" } });
 });

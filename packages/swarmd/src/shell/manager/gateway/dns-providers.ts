@@ -60,8 +60,10 @@ export class DnsProviders {
       try {
         await this.#run(dns, await toCommand(action, dns, record), callMsMax, signal);
       } catch (error) {
-        const detail = `${dns.provider} on ${this.#options.hostname()}: ${this.#explain(dns, error)}`;
-        throw new AcmeError({ type: "dnsProvider", detail });
+        const { code } = error as NodeJS.ErrnoException;
+        const type = code === "ENOENT" || code === "EACCES" ? "dnsProgram" : "dnsProvider";
+        const detail = `${dns.provider} on ${this.#options.hostname()}, for the zone ${record.zone}: ${this.#explain(dns, error)}`;
+        throw new AcmeError({ type, detail });
       }
     });
     this.#last = done.catch(() => undefined);

@@ -59,7 +59,9 @@ export class GatewayApi {
     const provider = unwrap(checkDnsRequest(unwrap(await this.#store.readFresh()), request));
     const obstacle = provider && (await providers.check(provider));
     if (obstacle !== undefined) throw new RefusalError("failed-precondition", obstacle);
-    return unwrap(await this.#store.write((tx) => configureDns(tx, request), author));
+    return unwrap(
+      await this.#store.write((tx) => configureDns(tx, request, this.#wallNow()), author),
+    );
   }
 
   async addCertificate(
