@@ -81,6 +81,10 @@ test("the plan and status say why a guarded route admits nobody", async () => {
   expect(stdout + stderr + (await status())).not.toContain("nobody");
   await swarm.ctl("service scale shop_auth=0");
   expect(await status()).toContain("service shop_auth, has no healthy task");
+  const remove = async (line) => JSON.stringify(await swarm.run({ line }));
+  expect(await remove("service rm shop_auth")).toContain("admits nobody to shop_app");
+  await swarm.deployRoutes({ app, auth: "auth.test/check:80" });
+  expect(await remove("stack rm shop")).not.toContain("nobody");
 });
 
 const claims = {

@@ -87,6 +87,26 @@ export function findMissingAuthenticators(stack: string, proposal: Proposal): Ob
   });
 }
 
+export function findLostAuthenticators(service: Service, proposal: Proposal): Objections {
+  const guarded = listRouteKeys(service.spec)
+    .filter((key) => proposal.findUnconfined(listRouteKeys, key).length === 0)
+    .flatMap((key) => proposal.findSpecs(listAuthenticators, key));
+  if (guarded.length === 0) return undefined;
+  const names = [...new Set(guarded.map(({ annotations }) => annotations.name))];
+  return {
+    reason: `service ${serviceName(service)} is an authenticator, and without it the gateway admits nobody to ${nameSome(names)}`,
+    remedy: "give its route to another authenticator",
+  };
+}
+
+function listRouteKeys(spec: ServiceSpec): readonly string[] {
+  return routesOf(spec).map(routeKey);
+}
+
+function listAuthenticators(spec: ServiceSpec): readonly string[] {
+  return routesOf(spec).flatMap(({ forwardAuth }) => forwardAuth ?? []);
+}
+
 const findDownProxiesOnce = cacheByIdentity(({ state }: Proposal) => findDownProxies(state));
 
 export function findStaleProxies(

@@ -46,6 +46,7 @@ import {
 import { findClosedRoutes } from "./route-ports.ts";
 import {
   findForeignRoutes,
+  findLostAuthenticators,
   findMissingAuthenticators,
   findOpenedRoutes,
   findProxiesLeft,
@@ -351,6 +352,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "missing-authenticator": {
     summary: "A route would admit nobody, because its forward-auth names no usable route",
     stack: findMissingAuthenticators,
+    removedService: findLostAuthenticators,
   },
   "stale-proxy": {
     summary: "A proxy on a node that is down may still serve the earlier routes",

@@ -1,4 +1,5 @@
 import { userRecords } from "@swarmkit/spec/access";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aService, testEpoch } from "../../testing/builders.ts";
 import { aCertificate, aRoutedSpec, createGatewayWorld } from "../../testing/gateway-world.ts";
@@ -88,6 +89,20 @@ test("a wildcard does not get the names that are invalid, or kept by or granted 
   expect(read()?.reservedHosts).toEqual(
     ["bad", "bad2", "blog-granted", "blog-kept"].map((name) => `${name}.a.test`),
   );
+});
+
+test("a wildcard does not get a missing authenticator's host, unless a deployer has named it", () => {
+  const { api, read } = prepareWildcard();
+  api.change((tx) => putRecord(tx, userRecords, "ann", { role: "deployer", stacks: "blog" }));
+  for (const stack of ["blog", "wiki"]) {
+    const spec = aRoutedSpec(stack, `${stack}.b.test:80 forward-auth=${stack}.a.test/check`);
+    const labels = { ...spec.annotations.labels, [stackLabel]: stack };
+    api.add(
+      "service",
+      aService({ id: stack, spec: { ...spec, annotations: { name: stack, labels } } }),
+    );
+  }
+  expect(read()?.reservedHosts).toEqual(["wiki.a.test"]);
 });
 
 test("no wildcard is served if the reserved names would not fit in a message", () => {

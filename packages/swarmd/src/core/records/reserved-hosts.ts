@@ -27,6 +27,8 @@ export function listReservedHosts(
   const stacksByWildcard = new Map(
     [...wildcards].map(([host, all]) => [host, new Set(all.map((it) => stackOf(it.service)))]),
   );
+  const grants = listGrants(view);
+  const delegated = new Set<string | undefined>(grants.flatMap(({ stacks }) => stacks));
   const owned = [
     ...view
       .find("service", { by: "all" })
@@ -38,7 +40,11 @@ export function listReservedHosts(
       })
       .map((name) => ({ name, stacks: [] })),
     ...listClaims(view, "route").map(({ name, stack }) => ({ name, stacks: [stack] })),
-    ...listGrants(view).flatMap(({ routes, stacks }) => routes.map((name) => ({ name, stacks }))),
+    ...grants.flatMap(({ routes, stacks }) => routes.map((name) => ({ name, stacks }))),
+    // Users log in at an authenticator's host. A deployer can name any host there, so its routes reserve none.
+    ...routes.flatMap(({ forwardAuth: name, service }) =>
+      name === undefined || delegated.has(stackOf(service)) ? [] : { name, stacks: [] },
+    ),
   ];
   const reserved = owned.flatMap(({ name, stacks }) => {
     const host = parseHostName(name.trim().split(/[/:\s]/)[0] ?? "");
