@@ -57,7 +57,7 @@ function toRemedy(routes: readonly string[]): string {
   const paths = routes.some((route) => /^[^/:]+\/.* (allow|auth|forward-auth)=/.test(route))
     ? "check that each restriction covers enough (/admin does not match /admin.php), "
     : "";
-  return `to use the gateway instead, ${paths}${blanks}add this to its deploy.labels: ${routesPolicy.label}: ${value}`;
+  return `to use the gateway instead, ${paths}${blanks}add this to its deploy.labels (in a list, write - 'KEY=VALUE'): ${routesPolicy.label}: ${value}`;
 }
 
 function labelsOf({ annotations, task }: ServiceSpec): Readonly<Record<string, string>> {

@@ -22,6 +22,7 @@ test.each([
   [[host, "routers.r.service=api@internal"], ["a.test:<PORT>"]],
   [[host, "routers.r.entrypoints=websecure,vpn"], ["a.test:80 <entry point vpn>"]],
   [[host, "routers.r.tls.certresolver=le", "routers.r.tls.domains[0].main=a.test"], ["a.test:80"]],
+  [[host, "routers.r.priority=100"], ["a.test:80 <priority>"]],
   [[host, "routers.r.tls.options=mtls@file"], ["a.test:80 <tls.options>"]],
   [
     [host, "services.s.loadbalancer.sticky.cookie=true"],

@@ -21,7 +21,7 @@ const publicEntryPoint = /^(web|https?|web-?secured?|secure)$/i;
 const secureEntryPoint = /https|secure/i;
 /** The settings of routers and services that a route expresses, or that the gateway does not need. */
 const coveredSetting =
-  /^(rule|entrypoints|middlewares|service|priority|tls|tls\.(certresolver|domains.*)|loadbalancer\.(server\.(port|scheme)|passhostheader|healthcheck\..*))$/;
+  /^(rule|entrypoints|middlewares|service|tls|tls\.(certresolver|domains.*)|loadbalancer\.(server\.(port|scheme)|passhostheader|healthcheck\..*))$/;
 /** Bounds the leader's work and the result: the size of the labels, times the number of routes. */
 const charactersMax = 128 * 1024;
 
@@ -46,7 +46,7 @@ export function translateTraefikLabels({
   const routes = targets.map(({ host, path, router }) => {
     const service = findService(router, services);
     const unknown = split(router.get("entrypoints")).filter((it) => !publicEntryPoint.test(it));
-    // `tls.options` can require client certificates.
+    // `tls.options` can require client certificates, and `priority` can put a restricted router first.
     const others = [...router.keys(), ...(service?.keys() ?? [])].filter(
       (key) => !coveredSetting.test(key),
     );
