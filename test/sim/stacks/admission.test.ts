@@ -331,6 +331,15 @@ const cases = {
     needsPlan: true,
   },
   "unfinished-restore": { steps: [create(data), beginSwaps, "service rm db"] },
+  "lifted-restriction": {
+    steps: [
+      create("--route 'a.test:80 allow=10.0.0.1'"),
+      "service update --detach --route a.test:80 db",
+    ],
+  },
+  "bypassed-restriction": {
+    steps: [create("--route 'a.test/api:80 strip-path,a.test/admin:80 allow=10.0.0.1'")],
+  },
   "missing-authenticator": {
     steps: [pair(1, policy("routes", "a.test:80 forward-auth=b.test"), {})],
   },

@@ -87,6 +87,26 @@ test("the plan and status say why a guarded route admits nobody", async () => {
   expect(await remove("stack rm shop")).not.toContain("nobody");
 });
 
+test("a deployment and each rollback name the restrictions that they lift", async () => {
+  const swarm = await GatewaySwarm.start();
+  const open = { app: "a.test:80" };
+  const guarded = { app: "a.test:80,a.test/x/y:80 auth=staff" };
+  const warning = "more clients can reach a.test/x/y (auth)";
+  const outputOf = async (result) => JSON.stringify(await result);
+  for (const lift of [
+    () => swarm.run({ line: "service rollback shop_app" }),
+    () => swarm.run({ line: "stack rollback shop" }),
+    () => swarm.deployRoutes(open),
+  ]) {
+    await swarm.deployRoutes(open);
+    expect(await outputOf(swarm.deployRoutes(guarded))).not.toContain("more clients");
+    expect(await outputOf(lift())).toContain(warning);
+  }
+  await swarm.deployRoutes(guarded);
+  const moved = { ...open, other: "a.test/x/y:80" };
+  expect(await outputOf(swarm.deployRoutes(moved))).toContain(warning);
+});
+
 const claims = {
   route: { labels: { "swarmkit.ts.routes": "a.test:80" } },
   port: { ports: ["80:80"] },

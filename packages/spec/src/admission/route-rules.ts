@@ -2,7 +2,6 @@
 
 import type { Finding, Service, ServiceSpec, UserGrant } from "@swarmkit/proto/types";
 import { canReplaceAtomically } from "../deployments/transactions.ts";
-import { findAuthenticatorFault } from "../gateway/authenticators.ts";
 import { isGateway, isGatewayTask } from "../gateway/gateway-service.ts";
 import { routesOf } from "../gateway/routes.ts";
 import { nameSome } from "../parse/name-some.ts";
@@ -63,48 +62,6 @@ function findFallback(route: Route, byHost: ReadonlyMap<string, Route[]>): Route
 
 function restrictionsOf({ allow = [], auth, forwardAuth }: Route): string {
   return [...allow, auth ?? [], forwardAuth ?? []].flat().join();
-}
-
-/** Judges the whole deployment, so the order of its services does not matter. */
-export function findMissingAuthenticators(stack: string, proposal: Proposal): Objections {
-  const specs = proposal.specs.filter((spec) => stackOf({ spec }) === stack);
-  const guarded = specs.flatMap((spec) =>
-    routesOf(spec).flatMap(({ forwardAuth, ...route }) =>
-      forwardAuth
-        ? { address: forwardAuth, key: routeKey(route), name: spec.annotations.name }
-        : [],
-    ),
-  );
-  if (guarded.length === 0) return undefined;
-  const routes = new Map(
-    proposal.unconfinedSpecs.flatMap(routesOf).map((it) => [routeKey(it), it]),
-  );
-  return guarded.flatMap(({ address, key, name }) => {
-    const fault = findAuthenticatorFault(address, routes.get(address));
-    if (fault === undefined) return [];
-    const reason = `route ${key} will admit nobody, because ${fault.why}`;
-    return { subject: name, reason, remedy: fault.remedy };
-  });
-}
-
-export function findLostAuthenticators(service: Service, proposal: Proposal): Objections {
-  const guarded = listRouteKeys(service.spec)
-    .filter((key) => proposal.findUnconfined(listRouteKeys, key).length === 0)
-    .flatMap((key) => proposal.findSpecs(listAuthenticators, key));
-  if (guarded.length === 0) return undefined;
-  const names = [...new Set(guarded.map(({ annotations }) => annotations.name))];
-  return {
-    reason: `service ${serviceName(service)} is an authenticator, and without it the gateway admits nobody to ${nameSome(names)}`,
-    remedy: "give its route to another authenticator",
-  };
-}
-
-function listRouteKeys(spec: ServiceSpec): readonly string[] {
-  return routesOf(spec).map(routeKey);
-}
-
-function listAuthenticators(spec: ServiceSpec): readonly string[] {
-  return routesOf(spec).flatMap(({ forwardAuth }) => forwardAuth ?? []);
 }
 
 const findDownProxiesOnce = cacheByIdentity(({ state }: Proposal) => findDownProxies(state));

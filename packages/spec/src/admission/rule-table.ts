@@ -43,11 +43,16 @@ import {
   findUnreleasedRevision,
   findWaitingUpdate,
 } from "./release-rules.ts";
+import {
+  findBypassedRestrictions,
+  findLiftedByRemoval,
+  findLiftedRestrictions,
+  findLostAuthenticators,
+  findMissingAuthenticators,
+} from "./restriction-rules.ts";
 import { findClosedRoutes } from "./route-ports.ts";
 import {
   findForeignRoutes,
-  findLostAuthenticators,
-  findMissingAuthenticators,
   findOpenedRoutes,
   findProxiesLeft,
   findStaleProxies,
@@ -348,6 +353,15 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "lost-peer": {
     summary: "A held version no longer shares a network with another service",
     service: findLostPeers,
+  },
+  "lifted-restriction": {
+    summary: "A route loses its allow, auth or forward-auth",
+    service: findLiftedRestrictions,
+    removedService: findLiftedByRemoval,
+  },
+  "bypassed-restriction": {
+    summary: "A route with strip-path lacks the restriction of another route to its port",
+    service: findBypassedRestrictions,
   },
   "missing-authenticator": {
     summary: "A route would admit nobody, because its forward-auth names no usable route",
