@@ -306,6 +306,10 @@ export function shortenPortError(error: string): string {
   return port && cause ? `cannot publish port ${port}: ${cause}` : error;
 }
 
+export function isPortTaken(task: Task): boolean {
+  return portTaken.test(lastWords(task));
+}
+
 export function adviseAfter(task: Task): string {
   return findRemedy(task).remedy;
 }
@@ -345,7 +349,7 @@ function adviseOnSpecialCase(task: Task): string | undefined {
   const words = lastWords(task);
   const [, kind, name] = memberPrefix.exec(words) ?? [];
   if (name !== undefined) return adviseOnMember(task, kind === "step", name);
-  if (isGatewayTask(task) && portTaken.test(words))
+  if (isGatewayTask(task) && isPortTaken(task))
     return "stop the process or container that uses the port, or run 'swarmctl gateway enable --http-port PORT --https-port PORT'";
   const [, emptied] = wireTexts.dataEmptied.parse(words) ?? [];
   if (emptied !== undefined) {

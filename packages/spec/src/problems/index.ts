@@ -26,6 +26,7 @@ export {
   describeLoop,
   type Failures,
   findFailures,
+  isPortTaken,
   shortenPortError,
   suggestSetting,
   suggestStartPeriod,

@@ -34,6 +34,7 @@ export const wireTexts = {
   addressHeld: define("^address {} is held for {}: {}") as WireText,
   addressLeft: define("^{}, so it leaves the address to {}") as WireText,
   keepalivedMissing: define("^keepalived is not installed") as WireText,
+  portInUse: define("port '{}' is already in use by service '{}' ({}) as {}") as WireText,
   volumeNotEmpty: define("volume {} is not empty") as WireText,
   volumeInUse: define("volume {} is in use by container {}") as WireText,
   displacesFiles: define("the image's new VOLUME {} starts empty") as WireText,

@@ -29,6 +29,7 @@ import { applyIsolation } from "../../operations/gateway/isolation.ts";
 import { describeOlderProxies } from "../../operations/gateway/older-proxies.ts";
 import { readPem } from "../../operations/gateway/read-pem.ts";
 import { type SiteFlags, siteFlags, withSiteFlags } from "../../operations/gateway/site-flags.ts";
+import { handleTakenPort } from "../../operations/gateway/taken-port.ts";
 
 export const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
 
@@ -120,7 +121,10 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     const { service } = await (old === undefined
       ? submit(context, "CreateService", { spec })
       : submit(context, "UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));
-    await waitAsFlagged(context, flags, { service });
+    const gateway = { isNew: old === undefined, serviceId: service?.id ?? "" };
+    await waitAsFlagged(context, flags, { service }).catch((error: unknown) =>
+      handleTakenPort(context, gateway, error),
+    );
     const gap = await describeOlderProxies(client);
     if (gap !== undefined) context.report({ kind: "warning", text: gap });
   },

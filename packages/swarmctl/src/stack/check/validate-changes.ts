@@ -18,10 +18,11 @@ import {
 import { admissionRules, checkServiceSettings } from "@swarmkit/spec/admission";
 import type { Place, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { selectRedisLines } from "@swarmkit/spec/data-model";
-import { routesOf } from "@swarmkit/spec/gateway";
+import { gatewayName, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
 import { splitMark } from "@swarmkit/spec/pods";
 import { awaitsHook } from "@swarmkit/spec/releases";
 import { findRefusedField } from "@swarmkit/spec/stack";
+import { wireTexts } from "@swarmkit/spec/text";
 import { checkChanges, throwFirstError } from "../../operations/admission.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { toKey } from "../../operations/diff/find-changes.ts";
@@ -125,7 +126,10 @@ export async function validateChanges(
     problems.refuse(keyPlaces?.get(key) ?? place, {
       what: `${path}${key === "" ? "" : `.${key}`} is invalid`,
       why: message.replace(/\.$/, ""),
-      remedy: "fix the file",
+      remedy:
+        wireTexts.portInUse.parse(message)?.[1] === gatewayName
+          ? `remove the port, and let the gateway serve the service through a route (the label ${routesPolicy.label} under deploy.labels)`
+          : "fix the file",
     });
   }
   const codes = findings.map(({ code }) => code);

@@ -129,7 +129,7 @@ export const terminalCommands: Readonly<Record<Right | "none", readonly string[]
   swarm: names(`backup disable, backup enable, backup recover, backup rm, backup take-over,
     backup unpin, certificate add, certificate renew, cluster ca, cluster inspect,
     cluster join-token, cluster snapshot, cluster token, cluster unlock-key, cluster update,
-    down, image prune, login-rule, network doctor, node accept, node demote,
+    down, gateway disable, image prune, login-rule, network doctor, node accept, node demote,
     node promote, node reject, node remove, node rm, node update, node-group, user add-key,
     service move, stack lend, stack release, swarm, up, volume choose, volume export,
     volume import, volume rm, user offboard, web enable`),

@@ -21,6 +21,7 @@ import { withKeptMounts } from "@swarmkit/spec/data-model";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { wireTexts } from "@swarmkit/spec/text";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
@@ -265,9 +266,8 @@ function checkPortConflicts(
   if (conflict === undefined) return undefined;
   const { port, owner } = conflict;
   const use = port.publishMode === "HOST" ? "a host-published port" : "an ingress port";
-  const service = `'${owner.spec.annotations.name}' (${owner.id})`;
   return refuse(
     "invalid-argument",
-    `port '${port.publishedPort}' is already in use by service ${service} as ${use}`,
+    wireTexts.portInUse.format(`${port.publishedPort}`, owner.spec.annotations.name, owner.id, use),
   );
 }
