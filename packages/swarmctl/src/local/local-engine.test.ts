@@ -8,6 +8,7 @@ import { localEngine } from "./local-engine.ts";
 const docker = `#!/bin/sh
 cd "$(dirname "$0")"
 builder=$(cat builder)
+[ $builder != denied ] || { echo "permission denied while trying to connect to the docker API at unix:///var/run/docker.sock" >&2; exit 1; }
 case "$1 $2" in
 "build --help") [ $builder = legacy ] || echo "      --load    Load the result" ;;
 "context show") echo desktop ;;
@@ -83,4 +84,8 @@ test("the caller gets both of Docker's streams", async () => {
 test("a build that uses another service's image runs on the engine's builder", async () => {
   await build("remote", true);
   expect(readFileSync(join(directory, "arguments"), "utf8")).toContain("--builder=desktop");
+});
+
+test("a user without access to the engine is told how to get it", async () => {
+  await expect(build("denied")).rejects.toThrow("usermod -aG docker");
 });

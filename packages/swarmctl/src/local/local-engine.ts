@@ -104,7 +104,18 @@ async function runBuild(
   throw new CliError("failed", {
     what: "docker build failed",
     why: failure,
-    remedy: "fix the build and deploy again",
+    remedy: (await isEngineDenied())
+      ? "your user cannot use Docker Engine; run 'sudo usermod -aG docker $USER' and log in again, or repeat the command with sudo"
+      : "fix the build and deploy again",
+  });
+}
+
+/** The build's output is not always captured, and its steps can print anything. */
+function isEngineDenied(): Promise<boolean> {
+  return new Promise((resolve) => {
+    execFile("docker", ["version"], { timeout: shortCommandMsMax }, (error, _, stderr) =>
+      resolve(error !== null && /permission denied.*docker\.sock/i.test(stderr)),
+    );
   });
 }
 
