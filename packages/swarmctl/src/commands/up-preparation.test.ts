@@ -151,3 +151,12 @@ test("a port that no rule can open to a host name stays in the warnings", async 
   const flags = "--prepare-hosts --setting advertise-remote-api=node.example.com:4242";
   expect((await up([ufw(), fresh], flags)).stderr).toMatch(/m1: ufw blocks .*4789\/udp/);
 });
+
+test("the ports of a running gateway are opened, or reported", async () => {
+  const ports = "0.0.0.0:80->8080/tcp, :::80->8080/tcp, 0.0.0.0:443->8443/tcp, 80/tcp";
+  const host = { ...ufw(), "up-web-ports": "yes", "gateway-ports": ports };
+  expect((await up([host])).stderr).toContain("ufw allow 80,443/tcp");
+  const { rules, stderr } = await up([host], "--prepare-hosts");
+  expect(rules).toEqual({ m1: ["allow 80,443/tcp"] });
+  expect(stderr).not.toContain("ufw blocks");
+});

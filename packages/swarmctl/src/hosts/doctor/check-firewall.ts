@@ -3,7 +3,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { containerSubnet } from "../../base/container-subnet.ts";
-import { isOpen } from "../facts/firewall/rules.ts";
+import { hasRuleFor, isOpen } from "../facts/firewall/rules.ts";
 import type { HostFacts } from "../facts/host-facts.ts";
 import type { Finding } from "./finding.ts";
 import { asRoot } from "./host-commands.ts";
@@ -47,7 +47,20 @@ export function checkFirewall(facts: HostFacts, needs: FirewallNeeds): readonly 
       `clients cannot reach the port of ${name}`,
     );
   }
-  return findings;
+  return [...findings, ...checkGatewayPorts(facts)];
+}
+
+/** A port that the administrator has a rule for is as they want it. */
+function checkGatewayPorts(facts: HostFacts): readonly Finding[] {
+  const { program, ruleSets = [] } = facts.firewall ?? {};
+  const closed = (facts.gatewayPorts ?? []).filter((port) =>
+    ruleSets.every((set) => !hasRuleFor(set, `${port}/tcp`) && !set.allowsByDefault),
+  );
+  if (program !== "ufw" || ruleSets.length === 0 || closed.length === 0) return [];
+  const ports = `${closed.join()}/tcp`;
+  const why = "IPv6 clients and this host's containers cannot reach the gateway";
+  const remedy = asRoot(facts, `ufw allow ${ports}`);
+  return [{ subject: "ports", weight: "note", what: `ufw blocks ${ports}`, why, remedy }];
 }
 
 /** swarmd's own iptables rules for the floating IP override ufw, but not firewalld. */

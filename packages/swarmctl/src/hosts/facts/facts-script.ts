@@ -2,6 +2,7 @@
 // parses.
 
 import { floatingIpLabel } from "@swarmkit/spec/floating-ip";
+import { serviceMarkers } from "@swarmkit/spec/labels";
 import { neededPrograms } from "@swarmkit/spec/overlay";
 import { reportInstallationFunction } from "./installation-script.ts";
 
@@ -87,6 +88,7 @@ report_engine() {
   socket=\${socket#unix://}
   [ -z "$socket" ] || report engine-socket "$socket"
   socket=\${socket:-/var/run/docker.sock}
+  engine_socket=$socket
   has dockerd && dockerd --version 2>/dev/null | report_lines engine-program
   # The snap has the usual socket, and no dockerd in PATH.
   has dockerd || ! has snap || bounded snap list docker | report_lines engine-snap
@@ -183,6 +185,7 @@ report_ports() {
 report_firewall() {
   for name in listen-dns listen-users; do find_setting $name | report_lines $name; done
   bounded ufw status verbose | report_lines ufw
+  has ufw && bounded docker -H "unix://$engine_socket" ps --filter label=${serviceMarkers.gateway} --format '{{.Ports}}' | report_lines gateway-ports
   zone=$(bounded firewall-cmd --get-default-zone) || return 0
   report firewalld-default "$zone"
   bounded firewall-cmd --list-all-zones | report_lines firewalld

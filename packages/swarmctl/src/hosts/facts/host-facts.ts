@@ -90,6 +90,8 @@ export interface HostFacts {
   readonly hasOwnNetworks?: boolean | undefined;
   /** Set only if a firewall is active. */
   readonly firewall?: Firewall | undefined;
+  /** The TCP ports that the gateway's proxy publishes on a host with ufw. */
+  readonly gatewayPorts?: readonly string[] | undefined;
   /** The settings that open ports for clients. Set only along with `firewall`. */
   readonly listeners?: ReadonlyMap<string, readonly string[]> | undefined;
   readonly addresses?: readonly HostAddress[] | undefined;
@@ -128,6 +130,13 @@ export function readHostFacts(output: string): HostFacts {
     hasOwnNetworks: toSwitch(all("own-networks")[0]),
     firewall,
     listeners: firewall && new Map(["listen-dns", "listen-users"].map((it) => [it, all(it)])),
+    gatewayPorts: firewall && [
+      ...new Set(
+        all("gateway-ports")
+          .join()
+          .match(/(?<=:)\d+(?=->)/g),
+      ),
+    ],
     addresses: readAddresses(all),
   };
 }

@@ -63,7 +63,7 @@ function prepare(plan: HostPlan, peers: readonly Peer[]): HostPlan {
     opensGateway:
       ruleSets.length > 0 &&
       needsEngine(host) &&
-      !host.usesWebPorts &&
+      (!host.usesWebPorts || ["80", "443"].every((it) => host.facts.gatewayPorts?.includes(it))) &&
       !ruleSets.some((set) => hasRuleFor(set, "80/tcp") || hasRuleFor(set, "443/tcp")),
   };
   if (describe(preparation).length === 0) return plan;
@@ -75,6 +75,7 @@ function prepare(plan: HostPlan, peers: readonly Peer[]): HostPlan {
     ...host.facts,
     ...(installsEngine && { engineAnswers: true }),
     ...(installs && { missingPrograms: [], hasRsync: true }),
+    ...(preparation.opensGateway && { gatewayPorts: [] }),
     ...(opensPorts && { firewall: { ...firewall, closedPorts: [] } }),
   };
   const hasTunnelRule = host.hasTunnelRule || preparation.nodeRules.length > 0;
