@@ -421,6 +421,7 @@ export const layers: readonly Layer[] = [
   pure("view-model", "base", "format"),
   withPackage(pure("ui/top", "base/parse", "format", "view-model"), "string-width"),
   pure("ui/web/protocol", "view-model"),
+  cli("local"),
   withPackage(pure("ui/web/server", "view-model", "local", "ui/web/protocol"), "node:", "ws"),
   withPackage(
     pure("ui/web/page", "base/parse", "format", "view-model", "ui/web/protocol"),
@@ -435,7 +436,6 @@ export const layers: readonly Layer[] = [
   ),
   cli("operations/diff"),
   cli("client"),
-  cli("local"),
   withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
   withPackage(cli("client/oidc", "client"), "openid-client"),
   cli("client/ssh", "client"),
