@@ -151,10 +151,10 @@ describe.skipIf(!isPossible)("install.sh", () => {
     const failure = (text: string) => ({ hasPassed: false, output: expect.stringContaining(text) });
     await ssh("first", "rm -r /var/lib/swarmkit-install; systemctl stop swarmd");
     expect(await install()).toEqual(failure("swarmd is not running"));
-    await ssh("first", "mv /usr/bin/swarmd /root/");
+    await ssh("first", "chmod -x /usr/bin/swarmd");
     expect(await install()).toEqual(failure("add --client-only"));
     expect((await install("--client-only --dry-run")).output).toContain("install swarmctl and");
-    await ssh("first", "mv /root/swarmd /usr/bin/; systemctl start swarmd");
+    await ssh("first", "chmod +x /usr/bin/swarmd; systemctl start swarmd");
   });
 });
 
