@@ -2,15 +2,14 @@
 
 import type { Cluster, OffboardingAdvice } from "@swarmkit/proto/types";
 import { loginRuleRecords, userRecords, webName } from "@swarmkit/spec/access";
-import { certificateRecords } from "@swarmkit/spec/gateway";
+import { acmeKey, acmeRecords, certificateRecords } from "@swarmkit/spec/gateway";
 import { formatLoan, listLoans } from "@swarmkit/spec/loans";
 import { listMembers } from "@swarmkit/spec/pods";
 import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
-import { readDnsProvider } from "../gateway/dns-settings.ts";
 import { receiverRecords } from "../notify/records.ts";
 import { findGateway } from "../records/gateway.ts";
 import { readProject, type Stamp } from "../records/projects.ts";
-import { listRecords } from "../records/records.ts";
+import { findRecord, listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { isSamePerson } from "../users/keys.ts";
 import { hasExternalCa, savesBackups } from "./exposure.ts";
@@ -144,7 +143,7 @@ function listRegistriesAndCertificates(view: ReadView): readonly OffboardingAdvi
       "swarmctl service update SERVICE --with-registry-auth",
     ),
     ...when(
-      Object.keys(readDnsProvider(view).credentials).length > 0,
+      Boolean(findRecord(view, acmeRecords, acmeKey)?.dnsProvider),
       "Replace the DNS provider's credentials, and revoke the old ones, with which anyone can get certificates for your domains.",
       "swarmctl gateway enable --dns-credentials FILE",
     ),
