@@ -72,8 +72,9 @@ function listNames(nodes: readonly Node[]): string {
 /** The confirmation prompt. */
 export function describeDown({ hosts, staying, endsSwarm }: DownPlan): string {
   const names = hosts.map(({ wanted }) => wanted.name).join(", ");
+  // The user may be working on a node of another swarm.
   if (endsSwarm)
-    return `Destroy the swarm and all its services, and uninstall swarmd from ${names}?`;
+    return `Destroy the swarm that consists only of ${names}, with all its services, and uninstall swarmd there?`;
   const managers = staying?.filter(isManager).length;
   const hasMembers = hosts.some(({ facts }) => facts.certificate !== undefined);
   const unknown = hasMembers ? " without draining" : "";
