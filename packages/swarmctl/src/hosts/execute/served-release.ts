@@ -23,17 +23,17 @@ interface Caller {
 const redirectsMax = 5;
 const downloadMinutesMax = { package: 15, "release-metadata": 1 } as const;
 const verifyMsMax = 60_000;
+const withBoth = "use --release URL with --release-key FILE, or use --package";
 const distrust = "tell the release's publisher";
 
 /** Throws CliError unless the key has signed the release's checksums. */
 export async function openRelease(source: ReleaseSource, caller: Caller): Promise<ServedRelease> {
   const readOwn = async (name: string, what: string, remedy: string): Promise<Buffer> =>
     await readFile(join(dirname(await realpath(caller.program)), name)).catch(() => {
-      throw usageError(what, "this swarmctl is not from a published release", remedy);
+      throw usageError(what, "this swarmctl does not include a release's address and key", remedy);
     });
   const url = parseUrl(
-    source.url ??
-      String(await readOwn("release-url", "cannot find the latest release", "use --release URL")),
+    source.url ?? String(await readOwn("release-url", "cannot find the latest release", withBoth)),
   );
   const key =
     source.key ??
