@@ -14,14 +14,14 @@ const headerValueLengthMax = 4096;
 const framing =
   /^(connection|content-length|host|keep-alive|te|trailer|transfer-encoding|upgrade)$/i;
 
+const parts = {
+  comma: /(?:[^",]+|"(?:[^"\\]+|\\.)*"?)+/gs,
+  space: /(?:[^"\s]+|"(?:[^"\\]+|\\.)*"?)+/gs,
+};
+
 /** Returns the parts that are not empty, with their quotes. An open quote extends to the end. */
-export function splitOutsideQuotes(text: string, separator: RegExp): readonly string[] {
-  const parts = [""];
-  for (const [piece] of text.matchAll(/"(?:[^"\\]|\\.)*"?|./gs)) {
-    if (piece.length === 1 && separator.test(piece)) parts.push("");
-    else parts[parts.length - 1] += piece;
-  }
-  return parts.filter((part) => part !== "");
+export function splitOutsideQuotes(text: string, separator: "comma" | "space"): readonly string[] {
+  return text.match(parts[separator]) ?? [];
 }
 
 export function parseHeaderName(text: string): Parsed<string> {

@@ -53,7 +53,7 @@ const option =
  * serving it to everyone.
  */
 export function parseRoute(text: string): Parsed<Route> {
-  const [target = "", ...words] = splitOutsideQuotes(text, /\s/);
+  const [target = "", ...words] = splitOutsideQuotes(text, "space");
   if (target.includes("://")) return refuse("a route has no scheme", example);
   if (parseAddressRange(target).ok)
     return refuse("the host is an IP address", "use a DNS name, and repeat allow= for each range");
@@ -228,7 +228,7 @@ export function isExtendedRoute(route: Route): boolean {
 }
 
 const routeList = listType("host[/path]:port", parseRoute, formatRoute, (text) =>
-  splitOutsideQuotes(text, /,/),
+  splitOutsideQuotes(text, "comma"),
 );
 
 export const routesType: PolicyType<readonly Route[]> = {
