@@ -79,6 +79,12 @@ describe.skipIf(!isPossible)("three managers with nsupdate", () => {
       await untilTxt(name, []);
   });
 
+  test("a host that only a wildcard DNS record covers is a problem", async () => {
+    await route("wiki", "own.wild.example.net", "app.wild.example.net");
+    await untilValid("own.wild.example.net");
+    await swarm.untilOutput(["gateway", "status"], /makes app.wild.example.net disappear/);
+  });
+
   test("a new leader finishes the orders that wait for a secondary, and deletes only their records", async () => {
     const name = "_acme-challenge.example.org";
     const count = (text: string) => lab.pebbleLog.split(text).length;

@@ -17,7 +17,7 @@ const zones = {
     "_acme-challenge.aliased.in CNAME aliased.example.net.",
     "_acme-challenge.cut.in NS ns2",
   ],
-  "example.net": [],
+  "example.net": ["*.wild CNAME balancer.invalid.", "own.wild A 127.0.0.1"],
   "example.org": ["@ NS ns2.example.com.", '_acme-challenge TXT "foreign"'],
 };
 

@@ -171,7 +171,7 @@ export const detectors: readonly (Row<"node"> | Row<"service"> | Row<"swarm">)[]
   }),
   row("swarm", detectCertificates, {
     "gateway-certificate":
-      "A gateway certificate cannot be ordered, or an uploaded one is expiring.",
+      "A gateway certificate cannot be ordered, its order disturbs DNS, or an uploaded one is expiring.",
   }),
 ];
 

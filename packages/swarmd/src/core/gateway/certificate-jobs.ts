@@ -48,7 +48,8 @@ export interface CheckJob {
 export type OrderResult =
   | { readonly kind: "created"; readonly orderUrl: string }
   | { readonly kind: "challenged"; readonly record: TxtRecord }
-  | { readonly kind: "issued"; readonly certificate: ParsedCertificate }
+  /** With `wasHidden`, the host did not resolve while its TXT record existed. */
+  | { readonly kind: "issued"; readonly certificate: ParsedCertificate; readonly wasHidden?: true }
   | { readonly kind: "failed"; readonly failure: OrderFailure };
 
 export type CertificateJob = OrderJob | CheckJob | CleanupJob;

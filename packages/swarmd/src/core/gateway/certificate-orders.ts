@@ -27,8 +27,15 @@ import {
   putChallenge,
 } from "./dns-challenges.ts";
 import { findProviderName, readDnsProvider } from "./dns-settings.ts";
+import { explainHiddenHost } from "./explain-failure.ts";
 import { concernsGateway } from "./gateway-feed.ts";
-import { beginAttempt, recordFailure, recordOrder, recordSuccess } from "./order-steps.ts";
+import {
+  beginAttempt,
+  recordFailure,
+  recordLeftover,
+  recordOrder,
+  recordSuccess,
+} from "./order-steps.ts";
 import { planOrders } from "./plan-orders.ts";
 import { type CheckResult, RenewalSchedule } from "./renewal-schedule.ts";
 import { findPredecessor, recordRenewalInfo } from "./renewal-window.ts";
@@ -181,6 +188,7 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
           directoryUrl,
           dnsProvider,
           now,
+          problem: result.wasHidden ? explainHiddenHost(host) : "",
         });
     });
     if (result.kind === "created") this.#held.add({ ...job, orderUrl: result.orderUrl });
@@ -190,6 +198,7 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
   #recordCleanup({ challenge }: CleanupJob, isDeleted: boolean, { now, store }: JobWorld): void {
     this.#deleting = undefined;
     this.#planAt = now;
+    recordLeftover(store, challenge, isDeleted);
     if (isDeleted || challenge.expiresAt <= this.#options.wallNow()) {
       this.#cleanups.forget(challenge.id);
       store.update((tx) => removeInternalSecret(tx, challenge.id));

@@ -226,6 +226,18 @@ test("a failed order's record is deleted before the next order, and given up aft
   expect(listChallenges(view())).toEqual([]);
 });
 
+test("a hidden host is a problem, and so is a record until it has been deleted", () => {
+  const { api, configure, view } = prepare(host);
+  configure({});
+  const { challenge, finish, next } = lead(api);
+  const problem = () => describeGateway(view(), testEpoch).certificates[0].problem;
+  finish(challenge(), { kind: "issued", certificate: aCertificate(host), wasHidden: true });
+  finish(next()[0], { kind: "kept" });
+  expect(problem()).toMatch(/^the DNS provider could not delete .*; each order makes/);
+  finish(next(60_000)[0], { kind: "deleted" });
+  expect(problem()).toMatch(/^each order makes shop.example.com disappear/);
+});
+
 test("a drill leaves production's records alone", () => {
   const { api, configure } = prepare(wildcard);
   configure({});

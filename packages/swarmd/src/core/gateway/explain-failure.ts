@@ -47,6 +47,18 @@ export function explainWildcard({ directoryUrl, dnsProvider }: AcmeRecord): stri
   return `a wildcard certificate needs a DNS provider for its domain: run swarmctl gateway enable ${flags}${others}, or upload one with swarmctl certificate add`;
 }
 
+export function explainHiddenHost(host: string): string {
+  return `each order makes ${host} disappear from DNS until the challenge's record is deleted, because only a wildcard DNS record covers it: give it an address record of its own, and then run ${formatRenewal(host)}`;
+}
+
+export function explainLeftover(name: string): string {
+  return `the DNS provider could not delete a TXT record at ${name}: the leader logs why and retries for a day, and after that you must delete it`;
+}
+
+function formatRenewal(host: string): string {
+  return formatShellLine(["swarmctl", "certificate", "renew", host]);
+}
+
 /** Returns a CA's text as one printable line of bounded length. */
 export function quoteMessage(text: string, lengthMax: number = messageLengthMax): string {
   const line = text.replace(/[\p{Cc}\p{Bidi_Control}\s]+/gu, " ").trim();
@@ -67,7 +79,7 @@ function advise(host: string, cause: string): string {
     case "dnsProvider":
       return "the DNS provider could not set the challenge's record: check its credentials and that they cover the zone, and replace them with swarmctl gateway enable --dns-credentials FILE, or limit the provider to its own zones with --dns-domain; if the zone is wrong, add --dns-resolver with a public resolver";
     case "dnsProgram":
-      return `the leader cannot run the DNS provider's program: install it on every manager, and then run ${formatShellLine(["swarmctl", "certificate", "renew", host])}`;
+      return `the leader cannot run the DNS provider's program: install it on every manager, and then run ${formatRenewal(host)}`;
     case "dnsLookup":
       return `the leader cannot find the DNS zone of ${host}: check the domain's delegation, or name another resolver with swarmctl gateway enable --dns-resolver ADDRESS`;
     case "dnsPropagation":

@@ -11,14 +11,15 @@ import {
 import type { Millis } from "../lib/time.ts";
 import { putInternalSecret, readInternalSecret } from "../records/internal-secrets.ts";
 import { findRecord, putRecord } from "../records/records.ts";
-import type { ReadView, WriteTransaction } from "../store/types.ts";
+import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import {
   findAcme,
   orderKeySecret,
   type ParsedCertificate,
   putCertificate,
 } from "./certificate-store.ts";
-import { explainFailure, type OrderFailure } from "./explain-failure.ts";
+import type { DnsChallenge } from "./dns-challenges.ts";
+import { explainFailure, explainLeftover, type OrderFailure } from "./explain-failure.ts";
 
 const minuteMs = 60_000;
 /** Doubling from here makes four attempts in the first hour. Let's Encrypt allows five failures per host and hour. */
@@ -72,10 +73,11 @@ export function recordSuccess(
     readonly certificate: ParsedCertificate;
     readonly directoryUrl: string;
     readonly dnsProvider?: string;
+    readonly problem?: string;
     readonly now: Millis;
   },
 ): void {
-  const { certificate, directoryUrl, dnsProvider = "", now } = result;
+  const { certificate, directoryUrl, dnsProvider = "", now, problem = "" } = result;
   const last = findOrder(tx, host);
   const earlyRenewals = isRecalled(last) ? last.earlyRenewals + 1 : 0;
   // A backdated certificate is due at once, and so is one that the CA recalls. Neither must become a loop.
@@ -92,6 +94,7 @@ export function recordSuccess(
       acmeRevision,
       nextAttemptAt,
       earlyRenewals,
+      problem,
     },
     certificate,
   );
@@ -124,6 +127,20 @@ export function recordFailure(
   if (isUnreachable || failure.type === "rateLimited") {
     putRecord(tx, acmeRecords, acmeKey, { ...findAcme(tx), pausedUntil: now + pauseMs });
   }
+}
+
+/** Reports a TXT record that outlasts a successful order. A failed order already has its problem. */
+export function recordLeftover(
+  store: Batch,
+  { host, name }: DnsChallenge,
+  isDeleted: boolean,
+): void {
+  const { attempts, fingerprint, problem: old } = findOrder(store, host);
+  const leftover = explainLeftover(name);
+  const others = old.split("; ").filter((it) => it !== "" && it !== leftover);
+  const problem = [...(isDeleted ? [] : [leftover]), ...others].join("; ");
+  if (fingerprint !== "" && attempts === 0 && problem !== old)
+    store.update((tx) => changeOrder(tx, host, { problem }));
 }
 
 export function findOrder(view: ReadView, host: string): CertificateRecord {

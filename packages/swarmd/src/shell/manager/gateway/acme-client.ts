@@ -76,6 +76,7 @@ export class AcmeClient {
       const replaces = certificateIdOf(job.predecessorPem);
       return { kind: "created", orderUrl: await createOrder(session, host, replaces) };
     }
+    let wasHidden = false;
     if (provider !== undefined) {
       const lookup = new DnsLookup(provider.resolvers);
       if (challenge === undefined) {
@@ -87,6 +88,8 @@ export class AcmeClient {
       const { timeoutMs } = provider;
       const isOutdated = (): boolean => findAcme(store.view()).revision > account.acme.revision;
       await lookup.waitUntilServed(challenge, { clock, isOutdated, signal, timeoutMs });
+      // Finishing the order ends the outage as soon as giving up would, and needs no second attempt.
+      wasHidden = await lookup.hidesHost(challenge, host);
     }
     const challengeType = provider === undefined ? "http-01" : "dns-01";
     const chainPem = await completeOrder({
@@ -103,7 +106,7 @@ export class AcmeClient {
     const { certificate } = read.value;
     const expires = new Date(certificate.notAfter).toISOString();
     log.info("obtained a certificate", { host, expires });
-    return { kind: "issued", certificate };
+    return { kind: "issued", certificate, ...(wasHidden && { wasHidden }) };
   }
 
   async #cleanUp(

@@ -12,6 +12,8 @@ import { AcmeError } from "./acme-http.ts";
 
 const queryLimits = { timeout: 2000, tries: 2 };
 const pollDelays = { firstMs: 250, maxMs: 5000 };
+/** A label that only a wildcard record answers for. */
+const probe = "_swarmkit-probe";
 const aliasesMax = 8;
 const nameServersMax = 16;
 /** Other people's zones supply names, which become arguments and commands of the provider. */
@@ -52,7 +54,7 @@ export class DnsLookup {
       const [target] = answer;
       if (target === undefined) return { name, zone: (await this.#isZone(name)) ? name : zone };
       // A wildcard CNAME answers for every name that does not exist, and is not a delegation.
-      const sibling = await askAlias(`_swarmkit-probe.${parentOf(name)}`);
+      const sibling = await askAlias(`${probe}.${parentOf(name)}`);
       if (sibling !== "absent" && sibling[0] === target) return { name, zone };
       name = target.toLowerCase();
     }
@@ -97,6 +99,31 @@ export class DnsLookup {
     }
   }
 
+  /**
+   * Whether a record that is being served hides the host. It makes its parent name exist, and most servers then stop
+   * applying a wildcard record to that name (RFC 4592). A failed lookup counts as no.
+   */
+  async hidesHost({ name, zone }: TxtRecord, host: string): Promise<boolean> {
+    const parent = parentOf(name);
+    if (parent !== host.replace(/^\*\./, "") || parent === zone) return false;
+    try {
+      const servers = await this.#listServers(zone);
+      const resolves = async (it: string): Promise<boolean> => {
+        // The alias comes first, because a server may fail to follow it.
+        for (const query of [alias(it), ...addressQueries(it)]) {
+          const answer = await Promise.any(servers.map((server) => ask([server], query)));
+          if (answer !== "absent" && answer.length > 0) return true;
+        }
+        return false;
+      };
+      const names = [parent, `${probe}.${parent}`, `${probe}.${parentOf(parent)}`];
+      const [own, below, sibling] = await Promise.all(names.map(resolves));
+      return sibling === true && !own && !below;
+    } catch {
+      return false;
+    }
+  }
+
   async #findZone(start: string): Promise<string> {
     for (let name = start; name !== ""; name = parentOf(name))
       if (await this.#isZone(name)) return name;
@@ -117,7 +144,7 @@ export class DnsLookup {
 
   /** A name server without an address counts as unreachable. */
   async #listAddresses(name: string): Promise<readonly string[]> {
-    const queries: readonly Query[] = [(it) => it.resolve4(name), (it) => it.resolve6(name)];
+    const queries = addressQueries(name);
     const found = await Promise.all(queries.map((query) => this.#list(query).catch(() => [])));
     return found.flatMap((addresses) => addresses.slice(0, nameServersMax));
   }
@@ -153,6 +180,10 @@ async function ask(servers: readonly string[], query: Query): Promise<Answer> {
 
 function alias(name: string): Query {
   return (resolver) => resolver.resolveCname(name);
+}
+
+function addressQueries(name: string): readonly Query[] {
+  return [(resolver) => resolver.resolve4(name), (resolver) => resolver.resolve6(name)];
 }
 
 function parentOf(name: string): string {
