@@ -160,6 +160,21 @@ install_package() {
   fi
 }
 
+# Prints the first version in its input, in the form in which "sort -V" puts a prerelease first.
+read_version() { grep -Eo '[0-9]+[.][0-9]+[.][0-9]+([-~][0-9A-Za-z.]+)?' | head -n 1 | tr - '~'; }
+
+upgrade_node() {
+  installed=$(swarmd --version | read_version)
+  offered=$(echo "${package##*/}" | sed 's/-linux-.*//' | read_version)
+  # "up" takes a given package as a wish to downgrade, but a stale mirror or an old checkout is none.
+  printf '%s\n' "$installed" "$offered" | sort -C -V ||
+    fail "this is SwarmKit $offered, and the host already has $installed; use a newer release or checkout"
+  command='swarmctl up --local HOST... --upgrade'
+  swarmctl up --local --upgrade --package "$package" ||
+    fail "the upgrade failed; fix the error above, or if this host is a worker, run '$command' on an upgraded manager"
+  echo "To upgrade other hosts to this release, run: $command"
+}
+
 is_running() { systemctl --quiet is-active swarmd.service 2>/dev/null; }
 is_node() { [ -e /etc/swarmkit/swarmd.conf ] || [ -e /var/lib/swarmd/certificates/swarm-node.crt ] || is_running; }
 
@@ -187,7 +202,7 @@ is_unfinished() {
 # Decides what to do on a host that has a node's settings or state.
 inspect_node() {
   if ! swarmd --version >/dev/null 2>&1 && ! is_running; then
-    $client_only || fail "this host has a node's settings, but no swarmd; add --client-only, then run 'sudo swarmctl up --local'"
+    $client_only || fail "this host has a node's settings, but no swarmd; add --client-only, then run 'sudo systemctl enable --now swarmd'"
   elif $upgrades; then
     return
   elif ! $client_only && is_unfinished; then
@@ -195,10 +210,10 @@ inspect_node() {
   elif $client_only || is_running; then
     # Replacing the programs would upgrade or downgrade the node.
     echo "SwarmKit is already installed on this node, so nothing was changed.
-To check it, run 'sudo swarmctl doctor'. To upgrade it, repeat this command with --upgrade."
+To check it, run 'sudo swarmctl doctor'. To upgrade a manager, repeat this command with --upgrade."
     exit 0
   else
-    fail "this host has a node's settings, but swarmd is not running; run 'sudo swarmctl up --local' to start it"
+    fail "this host has a node's settings, but swarmd is not running; run 'sudo systemctl enable --now swarmd'"
   fi
 }
 
@@ -284,8 +299,7 @@ main() {
   else build_checkout
   fi
   if $upgrades; then
-    swarmctl up --local --upgrade --package "$package" || fail "the upgrade failed; fix the error above, then repeat this command"
-    echo "To upgrade other hosts to this release, run: swarmctl up --local HOST... --upgrade"
+    upgrade_node
     return
   fi
   $resumes || install_package

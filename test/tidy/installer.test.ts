@@ -38,6 +38,20 @@ test("a truncated install.sh is a syntax error, so none of it runs", async () =>
   for (const { index } of ends) expect(await parse(script.slice(0, index + 1))).not.toBe(0);
 });
 
+test.each([
+  ["0.5.1", "swarmkit_0.5.0_amd64.deb", false],
+  ["1.0.0", "swarmkit-1.0.0-rc.1-linux-amd64.tar.gz", false],
+  ["0.5.0", "swarmkit-0.5.0-linux-arm64.tar.gz", true],
+  ["0.9.0", "swarmkit_0.10.0_amd64.deb", true],
+  ["1.0.0-rc.1", "swarmkit_1.0.0_amd64.deb", true],
+])("on %s, whether --upgrade accepts %s is %s", async (installed, name, upgrades) => {
+  const [functions] = /^read_version\(\).*?^\}$/ms.exec(script) ?? [];
+  const input = `${functions}
+fail() { echo refused; exit; }; swarmd() { echo swarmd swarmkit ${installed}; }; swarmctl() { echo upgraded; }
+package=work/${name}; upgrade_node`;
+  expect((await run("sh", [], { input })).stdout).toMatch(upgrades ? /^upgraded/ : /^refused/);
+});
+
 test("a release's address holds nothing that a shell or apt would interpret", () => {
   expect(parseReleaseUrl("https://example.com/a/v1.0/")).toBe("https://example.com/a/v1.0");
   expect(parseReleaseUrl("http://[::1]:8000")).toBe("http://[::1]:8000");
