@@ -10,6 +10,7 @@ export {
   listExtendedOptions,
   listRouteOptions,
   parseHostName,
+  parseListedRoute,
   parseRoute,
   parseRouteHost,
   type Route,

@@ -79,6 +79,14 @@ export function parseRoute(text: string): Parsed<Route> {
   return accept({ host: host.value, path: path.value, port, ...options.value });
 }
 
+/** Parses a route as the API's messages have it. */
+export function parseListedRoute(
+  route: Pick<Route, "host" | "path" | "port"> & { readonly options: readonly string[] },
+): Parsed<Route> {
+  const target = route.port === 0 ? routeKey(route) : `${routeKey(route)}:${route.port}`;
+  return parseRoute([target, ...route.options].join(" "));
+}
+
 function parseOptions(words: readonly string[]): Parsed<Options> {
   const unknown = words.find((word) => !option.test(word));
   if (unknown !== undefined) {

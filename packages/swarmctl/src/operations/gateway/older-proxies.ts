@@ -3,9 +3,8 @@ import type { Node, RouteStatus, Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
   isExtendedRoute,
-  parseRoute,
+  parseListedRoute,
   readClientConnectionsMax,
-  routeKey,
   supportsExtendedRoutes,
 } from "@swarmkit/spec/gateway";
 import { supportsRouteOptions } from "@swarmkit/spec/policies";
@@ -28,8 +27,8 @@ export async function describeOlderProxies(client: ControlClient): Promise<strin
   return undefined;
 }
 
-function isExtended({ options, port, ...address }: RouteStatus): boolean {
-  const route = parseRoute([routeKey(address) + (port ? `:${port}` : ""), ...options].join(" "));
+function isExtended(status: RouteStatus): boolean {
+  const route = parseListedRoute(status);
   return route.ok && isExtendedRoute(route.value);
 }
 

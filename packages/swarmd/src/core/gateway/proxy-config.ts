@@ -6,7 +6,7 @@ import {
   findAuthenticatorFault,
   isWildcardHost,
   parseHostName,
-  parseRoute,
+  parseListedRoute,
   type Route,
   responderPort,
   routeKey,
@@ -125,7 +125,7 @@ interface ValidRoute {
 function groupRoutes(state: ProxyState): Iterable<RouteGroup> {
   // Checked again, because the manager may be of another release.
   const valid = state.routes.flatMap((given) => {
-    const route = parseRoute(formatGatewayRoute(given));
+    const route = parseListedRoute(given);
     return route.ok ? { given, route: route.value } : [];
   });
   const byKey = new Map(valid.map((it) => [routeKey(it.route), it]));
@@ -191,10 +191,6 @@ function toAuthenticatorUrl(
   const backends = findAuthenticatorFault(routeKey(route), route) ? [] : backendsOf(given);
   const task = backends[seed % backends.length];
   return task && `http://${task.address}:${task.port}${(!route.stripPath && route.path) || "/"}`;
-}
-
-function formatGatewayRoute({ host, options, path, port }: GatewayRoute): string {
-  return [port === 0 ? host + path : `${host}${path}:${port}`, ...options].join(" ");
 }
 
 function addServices({ name, backends }: RouteGroup, services: Section): void {
