@@ -15,25 +15,25 @@ const isPossible =
 const polling = { timeout: 90_000, interval: 250 };
 const quick = ["--detach", "--no-resolve-image"];
 
+let dir: ReturnType<typeof makeTestDir>;
+let lab: DnsLab;
+let swarm: LocalSwarm;
+
+const enable = (...flags: string[]) => swarm.mustCtl("gateway", "enable", ...quick, ...flags);
+const route = (name: string, ...hosts: string[]) => {
+  const routes = hosts.flatMap((host) => ["--route", `${host}:80`]);
+  return swarm.mustCtl("service", "create", ...quick, "--name", name, ...routes, "app");
+};
+const untilValid = (...names: string[]) =>
+  vi.waitFor(async () => {
+    const { certificates } = await swarm.api.use((client) => client.call("GetGateway", {}));
+    const states = certificates.map(({ name, problem, state }) => `${name} ${problem || state}`);
+    expect(states).toEqual(expect.arrayContaining(names.map((name) => `${name} VALID`)));
+  }, polling);
+const untilTxt = (name: string, values: unknown[]) =>
+  vi.waitFor(async () => expect(await lab.readTxt(name)).toEqual(values), polling);
+
 describe.skipIf(!isPossible)("three managers with nsupdate", () => {
-  let dir: ReturnType<typeof makeTestDir>;
-  let lab: DnsLab;
-  let swarm: LocalSwarm;
-
-  const enable = (...flags: string[]) => swarm.mustCtl("gateway", "enable", ...quick, ...flags);
-  const route = (name: string, ...hosts: string[]) => {
-    const routes = hosts.flatMap((host) => ["--route", `${host}:80`]);
-    return swarm.mustCtl("service", "create", ...quick, "--name", name, ...routes, "app");
-  };
-  const untilValid = (...names: string[]) =>
-    vi.waitFor(async () => {
-      const { certificates } = await swarm.api.use((client) => client.call("GetGateway", {}));
-      const states = certificates.map(({ name, problem, state }) => `${name} ${problem || state}`);
-      expect(states).toEqual(expect.arrayContaining(names.map((name) => `${name} VALID`)));
-    }, polling);
-  const untilTxt = (name: string, values: unknown[]) =>
-    vi.waitFor(async () => expect(await lab.readTxt(name)).toEqual(values), polling);
-
   beforeAll(async () => {
     dir = makeTestDir();
     lab = new DnsLab(dir.path);

@@ -18,7 +18,6 @@ import {
   type ParsedCertificate,
   putCertificate,
 } from "./certificate-store.ts";
-import type { DnsChallenge } from "./dns-challenges.ts";
 import { explainFailure, explainLeftover, type OrderFailure } from "./explain-failure.ts";
 
 const minuteMs = 60_000;
@@ -132,7 +131,7 @@ export function recordFailure(
 /** Reports a TXT record that outlasts a successful order. A failed order already has its problem. */
 export function recordLeftover(
   store: Batch,
-  { host, name }: DnsChallenge,
+  { host, name }: { readonly host: string; readonly name: string },
   isDeleted: boolean,
 ): void {
   const { attempts, fingerprint, problem: old } = findOrder(store, host);
