@@ -24,34 +24,38 @@ const route = (name: string, ...hosts: string[]) => {
   const routes = hosts.flatMap((host) => ["--route", `${host}:80`]);
   return swarm.mustCtl("service", "create", ...quick, "--name", name, ...routes, "app");
 };
-const untilValid = (...names: string[]) =>
+const untilStates = (...expected: unknown[]) =>
   vi.waitFor(async () => {
     const { certificates } = await swarm.api.use((client) => client.call("GetGateway", {}));
     const states = certificates.map(({ name, problem, state }) => `${name} ${problem || state}`);
-    expect(states).toEqual(expect.arrayContaining(names.map((name) => `${name} VALID`)));
+    expect(states).toEqual(expect.arrayContaining(expected));
   }, polling);
+const untilValid = (...names: string[]) => untilStates(...names.map((name) => `${name} VALID`));
+const untilProblem = (pattern: RegExp) => untilStates(expect.stringMatching(pattern));
 const untilTxt = (name: string, values: unknown[]) =>
   vi.waitFor(async () => expect(await lab.readTxt(name)).toEqual(values), polling);
 
-describe.skipIf(!isPossible)("three managers with nsupdate", () => {
-  beforeAll(async () => {
-    dir = makeTestDir();
-    lab = new DnsLab(dir.path);
-    await lab.start();
-    swarm = new LocalSwarm({
-      directory: dir.path,
-      flags: ["--executor", "fake"],
-      heartbeatSeconds: testHeartbeatSeconds,
-      place: () => ({ address: "127.0.0.1:0", launcher: lab.launcher }),
-    });
-    for (let count = 0; count < 3; count++) await swarm.startManager();
-    await swarm.waitUntilReachable();
-    // The fake executor runs the gateway's task only if its container is not marked as the proxy.
-    const annotations = { name: gatewayName, labels: gatewayLabels };
-    const spec = { annotations, task: { container: { image: "proxy" } }, global: {} };
-    await swarm.mustCtl("network", "create", "--driver", "overlay", gatewayName);
-    await swarm.api.use((client) => client.call("CreateService", { spec }));
+async function start() {
+  dir = makeTestDir();
+  lab = new DnsLab(dir.path);
+  await lab.start();
+  swarm = new LocalSwarm({
+    directory: dir.path,
+    flags: ["--executor", "fake"],
+    heartbeatSeconds: testHeartbeatSeconds,
+    place: () => ({ address: "127.0.0.1:0", launcher: lab.launcher }),
   });
+  for (let count = 0; count < 3; count++) await swarm.startManager();
+  await swarm.waitUntilReachable();
+  // The fake executor runs the gateway's task only if its container is not marked as the proxy.
+  const annotations = { name: gatewayName, labels: gatewayLabels };
+  const spec = { annotations, task: { container: { image: "proxy" } }, global: {} };
+  await swarm.mustCtl("network", "create", "--driver", "overlay", gatewayName);
+  await swarm.api.use((client) => client.call("CreateService", { spec }));
+}
+
+describe.skipIf(!isPossible)("three managers with nsupdate", () => {
+  beforeAll(start);
 
   afterAll(async () => {
     await swarm?.stopAll();
@@ -63,6 +67,7 @@ describe.skipIf(!isPossible)("three managers with nsupdate", () => {
     const dns = ["--dns", "nsupdate", "--dns-credentials", lab.path("wrong.key")];
     await enable("--email", "ops@example.com", ...lab.gatewayFlags, ...dns);
     await route("shop", "*.example.com", "aliased.in.example.com", "cut.in.example.com");
+    await untilProblem(/^\*\.example.com .*NOTAUTH\(BADSIG\)/);
     const reports = [
       await swarm.untilOutput(["gateway", "status"], /\*\.example.com: .*NOTAUTH\(BADSIG\)/),
       await swarm.mustCtl("events", "--since", "1h", "--until", "0s"),
@@ -82,7 +87,24 @@ describe.skipIf(!isPossible)("three managers with nsupdate", () => {
   test("a host that only a wildcard DNS record covers is a problem", async () => {
     await route("wiki", "own.wild.example.net", "app.wild.example.net");
     await untilValid("own.wild.example.net");
-    await swarm.untilOutput(["gateway", "status"], /makes app.wild.example.net disappear/);
+    await untilProblem(/makes app.wild.example.net disappear/);
+  });
+
+  test("another CA's order waits for that host, which is now served, until a user asks for it", async () => {
+    const host = "app.wild.example.net";
+    const countRecords = () =>
+      swarm.nodes
+        .flatMap(({ logFile }) => readFileSync(logFile, "utf8").split("\n"))
+        .filter((line) => line.includes(host) && line.includes("set a challenge")).length;
+    await untilTxt(`_acme-challenge.${host}`, []);
+    const before = countRecords();
+    const directory = lab.gatewayFlags[lab.gatewayFlags.indexOf("--acme-directory") + 1];
+    await enable("--acme-directory", `${directory}?again`);
+    await untilProblem(/app.wild.example.net .*is postponed/);
+    expect(countRecords()).toBe(before);
+    await swarm.mustCtl("certificate", "renew", host);
+    await untilProblem(/makes app.wild.example.net disappear/);
+    await untilValid("own.wild.example.net");
   });
 
   test("a new leader finishes the orders that wait for a secondary, and deletes only their records", async () => {

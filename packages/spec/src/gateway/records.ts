@@ -67,6 +67,8 @@ export interface CertificateRecord {
   readonly directoryUrl: string;
   /** The DNS provider that the certificate was ordered with. Empty for HTTP-01. */
   readonly dnsProvider: string;
+  /** Whether the host did not resolve while the TXT record for this certificate existed. */
+  readonly wasHidden: boolean;
   /** Whether a user has asked for a renewal that has not succeeded yet. */
   readonly isRenewalRequested: boolean;
   /** The revision of the ACME settings at the last attempt. New settings end a back-off. */
@@ -99,6 +101,7 @@ export const noCertificate: CertificateRecord = {
   notAfter: 0,
   directoryUrl: "",
   dnsProvider: "",
+  wasHidden: false,
   isRenewalRequested: false,
   acmeRevision: 0,
   attempts: 0,

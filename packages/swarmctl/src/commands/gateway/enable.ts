@@ -57,7 +57,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     ],
     [
       "Get certificates without a public port, also for wildcards",
-      "swarmctl gateway enable --email ops@example.com --dns nsupdate --dns-credentials acme.key",
+      "swarmctl gateway enable --dns nsupdate --dns-credentials acme.key",
     ],
   ],
   flags: {

@@ -23,6 +23,8 @@ export interface OrderJob extends Attempt {
   /** Undefined for HTTP-01. */
   readonly provider: DnsProvider | undefined;
   readonly challenge?: DnsChallenge;
+  /** Whether a new order must wait if its TXT record could hide the host. */
+  readonly sparesHost: boolean;
 }
 
 /** Deletes a TXT record. */

@@ -27,16 +27,16 @@ import {
   putChallenge,
 } from "./dns-challenges.ts";
 import { findProviderName, readDnsProvider } from "./dns-settings.ts";
-import { explainHiddenHost } from "./explain-failure.ts";
 import { concernsGateway } from "./gateway-feed.ts";
 import {
   beginAttempt,
+  findOrder,
   recordFailure,
   recordLeftover,
   recordOrder,
   recordSuccess,
 } from "./order-steps.ts";
-import { planOrders } from "./plan-orders.ts";
+import { mustSpareHost, planOrders } from "./plan-orders.ts";
 import { type CheckResult, RenewalSchedule } from "./renewal-schedule.ts";
 import { findPredecessor, recordRenewalInfo } from "./renewal-window.ts";
 
@@ -157,10 +157,19 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
     const { createKey, wallNow } = this.#options;
     const predecessorPem = findPredecessor(store, host);
     const provider = findProviderName(account.acme, host) ? readDnsProvider(store) : undefined;
+    const sparesHost = mustSpareHost(findOrder(store, host), account.acme, wallNow());
     this.#hosts.add(host);
     store.update((tx) => {
       const attempt = beginAttempt(tx, host, { now: wallNow(), newKeyPem: createKey() });
-      this.#held.add({ kind: "order", host, account, predecessorPem, provider, ...attempt });
+      this.#held.add({
+        kind: "order",
+        host,
+        account,
+        predecessorPem,
+        provider,
+        sparesHost,
+        ...attempt,
+      });
     });
   }
 
@@ -188,7 +197,7 @@ export class CertificateOrders implements JobPlanner<CertificateJob, Certificate
           directoryUrl,
           dnsProvider,
           now,
-          problem: result.wasHidden ? explainHiddenHost(host) : "",
+          wasHidden: result.wasHidden,
         });
     });
     if (result.kind === "created") this.#held.add({ ...job, orderUrl: result.orderUrl });

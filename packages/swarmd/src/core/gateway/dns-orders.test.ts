@@ -1,3 +1,4 @@
+import { noAcme, noCertificate } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { testEpoch } from "../../testing/builders.ts";
 import {
@@ -14,7 +15,7 @@ import { listChallenges } from "./dns-challenges.ts";
 import { configureDns, readDnsProvider } from "./dns-settings.ts";
 import { describeGateway } from "./gateway-status.ts";
 import { beginAttempt, recordSuccess } from "./order-steps.ts";
-import { planOrders } from "./plan-orders.ts";
+import { mustSpareHost, planOrders } from "./plan-orders.ts";
 import { addCertificate, configureAcme, renewCertificate } from "./requests.ts";
 
 const [host, wildcard] = ["shop.example.com", "*.example.com"];
@@ -244,4 +245,18 @@ test("a drill leaves production's records alone", () => {
   lead(api).challenge();
   api.change((tx) => forkLineage(tx, { isDrill: true }, 0));
   expect(lead(api).next()).toEqual([]);
+});
+
+test.each([
+  ["a change from HTTP-01", {}, 1, true],
+  ["a provider that has hidden it", { dnsProvider: "hook", wasHidden: true }, 74, true],
+  ["the last sixth of its certificate", { dnsProvider: "hook", wasHidden: true }, 76, false],
+  ["a provider that has left it visible", { dnsProvider: "hook" }, 1, false],
+  ["a user's request", { isRenewalRequested: true }, 1, false],
+  ["no certificate", { notAfter: 0 }, 1, false],
+])("whether an order spares a host, with %s", (_, fields, days, isSpared) => {
+  const certificate = { ...noCertificate, name: host, notAfter: 90 * dayMs, ...fields };
+  expect(mustSpareHost(certificate, { ...noAcme, dnsProvider: "hook" }, days * dayMs)).toBe(
+    isSpared,
+  );
 });

@@ -113,9 +113,10 @@ function requestTrial(tx: WriteTransaction, acme: AcmeRecord, now: Millis): void
   const [first] = listRoutes(tx)
     .flatMap(({ host }) => {
       const record = findProviderName(acme, host) ? chooser.choose(host) : undefined;
-      return record?.name === host && !record.isUploaded ? record : [];
+      // The certificates of another provider are ordered again anyway.
+      return record?.name === host && record.dnsProvider === acme.dnsProvider ? record : [];
     })
-    .sort((left, right) => left.notAfter - right.notAfter);
+    .sort((left, right) => +left.wasHidden - +right.wasHidden || left.notAfter - right.notAfter);
   if (first !== undefined) changeOrder(tx, first.name, { isRenewalRequested: true });
 }
 

@@ -82,6 +82,8 @@ function advise(host: string, cause: string): string {
       return `the leader cannot run the DNS provider's program: install it on every manager, and then run ${formatRenewal(host)}`;
     case "dnsLookup":
       return `the leader cannot find the DNS zone of ${host}: check the domain's delegation, or name another resolver with swarmctl gateway enable --dns-resolver ADDRESS`;
+    case "dnsWildcard":
+      return `the order is postponed, because its TXT record could make ${host} disappear from DNS for a while: give it an address record of its own, and then run ${formatRenewal(host)}; without that command, the leader orders in the last sixth of the certificate's lifetime`;
     case "dnsPropagation":
       return "the challenge's record did not reach every name server: check the provider and the zone's transfers, or allow more time with swarmctl gateway enable --dns-timeout DURATION; if these are internal servers, add --dns-resolver with a public resolver";
     case "outdated":

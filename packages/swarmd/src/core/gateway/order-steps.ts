@@ -18,7 +18,12 @@ import {
   type ParsedCertificate,
   putCertificate,
 } from "./certificate-store.ts";
-import { explainFailure, explainLeftover, type OrderFailure } from "./explain-failure.ts";
+import {
+  explainFailure,
+  explainHiddenHost,
+  explainLeftover,
+  type OrderFailure,
+} from "./explain-failure.ts";
 
 const minuteMs = 60_000;
 /** Doubling from here makes four attempts in the first hour. Let's Encrypt allows five failures per host and hour. */
@@ -72,11 +77,11 @@ export function recordSuccess(
     readonly certificate: ParsedCertificate;
     readonly directoryUrl: string;
     readonly dnsProvider?: string;
-    readonly problem?: string;
+    readonly wasHidden?: boolean | undefined;
     readonly now: Millis;
   },
 ): void {
-  const { certificate, directoryUrl, dnsProvider = "", now, problem = "" } = result;
+  const { certificate, directoryUrl, dnsProvider = "", now, wasHidden = false } = result;
   const last = findOrder(tx, host);
   const earlyRenewals = isRecalled(last) ? last.earlyRenewals + 1 : 0;
   // A backdated certificate is due at once, and so is one that the CA recalls. Neither must become a loop.
@@ -93,7 +98,8 @@ export function recordSuccess(
       acmeRevision,
       nextAttemptAt,
       earlyRenewals,
-      problem,
+      wasHidden,
+      problem: wasHidden ? explainHiddenHost(host) : "",
     },
     certificate,
   );

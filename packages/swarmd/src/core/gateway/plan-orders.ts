@@ -71,6 +71,16 @@ export function canOrder(acme: AcmeRecord, host: string): boolean {
   return acme.directoryUrl !== "" && (!isWildcardHost(host) || findProviderName(acme, host) !== "");
 }
 
+/**
+ * A TXT record can hide a host that only a wildcard DNS record covers. A site that is being served is exposed to that
+ * only if its provider has proven harmless, a user asks for it, or its certificate is about to expire.
+ */
+export function mustSpareHost(record: CertificateRecord, acme: AcmeRecord, now: Millis): boolean {
+  const isHarmless =
+    record.dnsProvider === findProviderName(acme, record.name) && !record.wasHidden;
+  return !isHarmless && !record.isRenewalRequested && now < sharingEnd(record);
+}
+
 /** Returns the earliest time at which the host's certificate is ordered. It may be in the past. */
 export function findOrderTime(chooser: CertificateChooser, acme: AcmeRecord, host: string): Millis {
   const uploaded = chooser.findUploaded(host);

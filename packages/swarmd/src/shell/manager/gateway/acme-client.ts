@@ -73,6 +73,8 @@ export class AcmeClient {
     this.#sessions.set(account, opened);
     const session = await opened;
     if (orderUrl === "") {
+      if (provider && job.sparesHost && (await new DnsLookup(provider.resolvers).mayHideHost(host)))
+        throw new AcmeError({ type: "dnsWildcard", detail: "only a wildcard record covers it" });
       const replaces = certificateIdOf(job.predecessorPem);
       return { kind: "created", orderUrl: await createOrder(session, host, replaces) };
     }

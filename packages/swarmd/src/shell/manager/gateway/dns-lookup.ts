@@ -106,6 +106,21 @@ export class DnsLookup {
   async hidesHost({ name, zone }: TxtRecord, host: string): Promise<boolean> {
     const parent = parentOf(name);
     if (parent !== host.replace(/^\*\./, "") || parent === zone) return false;
+    const { below, own, sibling } = await this.#probe(parent, zone);
+    return sibling && !own && !below;
+  }
+
+  /** Whether the host's record would be the first below a name that only a wildcard record answers for. */
+  async mayHideHost(host: string): Promise<boolean> {
+    const { name, zone } = await this.locate(host);
+    if (parentOf(name) !== host || host === zone) return false;
+    // The wildcard covers the names below the host only while the host does not exist.
+    const { below, own, sibling } = await this.#probe(host, zone);
+    return sibling && own && below;
+  }
+
+  /** Asks whether a name, an unknown name below it, and an unknown sibling have an address. */
+  async #probe(name: string, zone: string): Promise<Record<"own" | "below" | "sibling", boolean>> {
     try {
       const servers = await this.#listServers(zone);
       const resolves = async (it: string): Promise<boolean> => {
@@ -116,11 +131,14 @@ export class DnsLookup {
         }
         return false;
       };
-      const names = [parent, `${probe}.${parent}`, `${probe}.${parentOf(parent)}`];
-      const [own, below, sibling] = await Promise.all(names.map(resolves));
-      return sibling === true && !own && !below;
+      const [own, below, sibling] = await Promise.all([
+        resolves(name),
+        resolves(`${probe}.${name}`),
+        resolves(`${probe}.${parentOf(name)}`),
+      ]);
+      return { own, below, sibling };
     } catch {
-      return false;
+      return { own: false, below: false, sibling: false };
     }
   }
 
