@@ -82,6 +82,9 @@ describe.skipIf(!isPossible)("three managers with nsupdate", () => {
     await untilValid("*.example.com", "aliased.in.example.com", "cut.in.example.com");
     for (const name of ["_acme-challenge.example.com", "aliased.example.net"])
       await untilTxt(name, []);
+    // The wrong key set no record, so none is left to delete.
+    for (const { logFile } of swarm.nodes)
+      expect(readFileSync(logFile, "utf8")).not.toContain("cannot delete a challenge");
   });
 
   test("a host that only a wildcard DNS record covers is a problem", async () => {

@@ -127,9 +127,12 @@ export class AcmeClient {
       log.info("deleted a challenge's DNS record", fields);
       return { kind: "deleted" };
     } catch (error) {
+      if (signal.aborted) return { kind: "kept" };
+      // Wrong credentials can neither set nor delete a record.
+      if (await new DnsLookup(challenge.provider.resolvers).isAbsent(challenge))
+        return { kind: "deleted" };
       const reason = quoteMessage(messageOf(error));
-      if (!signal.aborted)
-        log.warn("cannot delete a challenge's DNS record", { ...fields, reason });
+      log.warn("cannot delete a challenge's DNS record", { ...fields, reason });
       return { kind: "kept" };
     }
   }

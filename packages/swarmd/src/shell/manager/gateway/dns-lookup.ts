@@ -71,21 +71,20 @@ export class DnsLookup {
 
   /** If no server is reachable, as behind a firewall that blocks DNS, this waits for the whole time and succeeds. */
   async waitUntilServed(
-    { name, value, zone }: TxtRecord,
+    record: TxtRecord,
     { clock, isOutdated, signal, timeoutMs }: WaitOptions,
   ): Promise<void> {
+    const { name, zone } = record;
     const deadline = clock.now() + timeoutMs;
     const servers = await this.#listServers(zone);
     // A server keeps its last answer, so that a lost packet does not excuse one that lags.
     const serves = new Map<string, boolean>();
-    const text: Query = async (it) => (await it.resolveTxt(name)).map((parts) => parts.join(""));
     for (let count = 0; ; count += 1) {
       signal.throwIfAborted();
       if (isOutdated()) throw new AcmeError({ type: "outdated", detail: name });
       await Promise.allSettled(
         servers.map(async (server) => {
-          const answer = await ask([server], text);
-          serves.set(server, answer !== "absent" && answer.includes(value));
+          serves.set(server, await hasRecord(server, record));
         }),
       );
       const lagging = servers.filter((server) => serves.get(server) === false);
@@ -97,6 +96,15 @@ export class DnsLookup {
       }
       await pause(clock, backOffDelayMs(pollDelays, count), signal);
     }
+  }
+
+  /** Whether some authoritative server answers, and none has the record. */
+  async isAbsent(record: TxtRecord): Promise<boolean> {
+    const servers = await this.#listServers(record.zone).catch(() => []);
+    const answers = await Promise.all(
+      servers.map((server) => hasRecord(server, record).catch(() => undefined)),
+    );
+    return answers.includes(false) && !answers.includes(true);
   }
 
   /**
@@ -194,6 +202,17 @@ async function ask(servers: readonly string[], query: Query): Promise<Answer> {
     if (code === "ENODATA") return [];
     throw error;
   }
+}
+
+async function hasRecord(server: string, { name, value }: TxtRecord): Promise<boolean> {
+  const text: Query = async (it) => (await it.resolveTxt(name)).map((parts) => parts.join(""));
+  const answer = await ask([server], text).catch(async (error: NodeJS.ErrnoException) => {
+    // Without the record, a wildcard CNAME may answer, and the server may fail to follow it.
+    const target = error.code === "ESERVFAIL" ? await ask([server], alias(name)) : [];
+    if (target.length === 0) throw error;
+    return "absent" as const;
+  });
+  return answer !== "absent" && answer.includes(value);
 }
 
 function alias(name: string): Query {
