@@ -5,7 +5,10 @@ import { epelNote, oldResticTest } from "../facts/installation-script.ts";
 import { takeLockScript } from "./host-files.ts";
 import { beginScript, type Step } from "./steps.ts";
 
-/** Only the first command has a timeout, because a package manager that is killed while it installs needs repair. */
+/**
+ * Only the first command has a timeout, because a package manager that is killed while it installs needs repair.
+ * apt's own timeout does not cover the lock of the package lists, which a new server's first update holds.
+ */
 const refreshScript = `if [ "$package" = keepalived ] && { [ -s /etc/keepalived/keepalived.conf ] || systemctl --quiet is-active keepalived; }; then
   fail "the host has its own keepalived configuration or service, which the package would start or replace"
 fi
@@ -20,7 +23,13 @@ else fail "the host has no known package manager"
 fi
 case $package:$install in libatomic:apt-get* | libatomic:zypper*) package=libatomic1 ;; esac
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
-timeout $seconds $refresh >/dev/null 2>&1 9>&- || [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
+waited=0
+until answer=$(timeout $seconds $refresh 2>&1 9>&-); do
+  [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
+  case $answer in *"Could not get lock"*) ;; *) break ;; esac
+  [ $((waited += 1)) -le $seconds ] || fail "another package manager has held its lock for $seconds s"
+  sleep 1
+done
 `;
 
 const installScript = `answer=$($install $package 2>&1 9>&-) || case $package:$install in
