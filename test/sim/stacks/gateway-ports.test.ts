@@ -6,6 +6,8 @@ import { Swarm } from "./user-swarm.ts";
 const enable = "gateway enable --email ops@example.com --no-resolve-image --isolate=false";
 
 class UsedHosts extends Swarm {
+  lastSettings: object | undefined;
+
   constructor(taken: readonly string[]) {
     const engineLabels = { "swarmkit.ts.feature.gateway": "true" };
     super(
@@ -19,7 +21,11 @@ class UsedHosts extends Swarm {
   }
 
   protected override extendHandlers(handlers: Handlers): Handlers {
-    return { ...handlers, GetGateway: () => ({}), ConfigureAcme: () => ({}) };
+    return {
+      ...handlers,
+      GetGateway: () => ({ lastSettings: this.lastSettings }),
+      ConfigureAcme: () => ({}),
+    };
   }
 }
 
@@ -40,4 +46,10 @@ test("a stack that publishes the gateway's port is advised to use a route", asyn
   const files = { "compose.yaml": 'services: {web: {image: "app:1", ports: ["80:8080"]}}' };
   const { stderr } = await swarm.run({ line: "stack deploy --resolve-image never shop", files });
   expect(stderr).toContain("remove the port, and let the gateway serve");
+});
+
+test("enabling the gateway again says when it keeps other ports than the standard ones", async () => {
+  const swarm = new UsedHosts([]);
+  swarm.lastSettings = { image: "traefik:v3.7", httpPort: 8081, httpsPort: 443 };
+  expect((await swarm.run({ line: enable })).stderr).toContain("kept its earlier ports, 8081 and");
 });

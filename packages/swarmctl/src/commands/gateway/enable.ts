@@ -125,6 +125,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     await waitAsFlagged(context, flags, { service }).catch((error: unknown) =>
       handleTakenPort(context, gateway, error),
     );
+    if (old === undefined) warnOfKeptPorts(context, flags, spec);
     const gap = await describeOlderProxies(client);
     if (gap !== undefined) context.report({ kind: "warning", text: gap });
   },
@@ -154,6 +155,17 @@ async function warnOfOlderEngines({ client, report }: CommandContext): Promise<v
   if (older.length === 0) return;
   const settings = '"experimental": true and "ip6tables": true in /etc/docker/daemon.json';
   const text = `on ${nameSome(older)}, Docker preserves IPv6 addresses only with ${settings}`;
+  report({ kind: "warning", text });
+}
+
+function warnOfKeptPorts(
+  { report }: CommandContext,
+  { httpPort = 80, httpsPort = 443 }: FlagValues<EnableFlags>,
+  { endpoint }: ServiceSpec,
+): void {
+  const { http, https } = gatewayPortsOf(endpoint);
+  if (http === httpPort && https === httpsPort) return;
+  const text = `the gateway has kept its earlier ports, ${http} and ${https}; to use the standard ones, add --http-port 80 --https-port 443`;
   report({ kind: "warning", text });
 }
 

@@ -17,7 +17,7 @@ export async function handleTakenPort(
   const removes = isNew && !tasks.some(({ status }) => status.state === "RUNNING");
   if (removes) await submit(context, "RemoveService", { serviceId });
   const outcome = removes
-    ? "the gateway stays disabled until you repeat this command"
+    ? "the gateway stays disabled until you repeat this command; if a Compose project has the port, first adopt it without a route, and then remove the port from its file and deploy again"
     : "the gateway keeps trying, and takes the port as soon as it is free, unless you exclude that node with --constraint or run 'swarmctl gateway disable'";
   throw new CliError(error.kind, { ...error.parts, remedy: `${error.parts.remedy}; ${outcome}` });
 }
