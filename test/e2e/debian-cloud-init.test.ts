@@ -49,12 +49,22 @@ async function boot(name: string, userData: string): Promise<string> {
 }
 
 async function expectRefusal(name: string, output: string, cause: string): Promise<void> {
-  expect(output).toContain("status: error");
   expect(output).toContain(`the join token ${cause}`);
   const unit = await hosts.host(name).run("systemctl", "show", "swarmd");
   expect(unit.split("\n")).toEqual(
     expect.arrayContaining(["ActiveState=failed", "ExecMainStatus=3"]),
   );
+}
+
+async function createToken(ttl: string): Promise<string> {
+  return `${/SWMTKN[\w-]+/.exec(await ctl(`cluster join-token worker --ttl ${ttl}`))}`;
+}
+
+/** Gives another token to a host whose join has failed, as the manual advises. That is much quicker than a boot. */
+function retry(name: string, token: string): Promise<string> {
+  const script = `sed -i '/^join-token/d' ${settingsFile}; echo "join-token = $0" >>${settingsFile}
+    systemctl reset-failed swarmd; systemctl start swarmd; journalctl --sync; journalctl -u swarmd`;
+  return hosts.host(name).run("sh", "-c", script, token);
 }
 
 async function startLab(): Promise<void> {
@@ -126,24 +136,25 @@ describe.skipIf(!isPossible)("cloud-init", { timeout: 300_000 }, () => {
     const [two, three] = await Promise.all([boot("two", userData), boot("three", userData)]);
     loser = two.includes("status: done") ? "three" : "two";
     expect(loser === "two" ? three : two).toContain("status: done");
+    expect(loser === "two" ? two : three).toContain("status: error");
     await expectRefusal(loser, loser === "two" ? two : three, "has already been used");
     expect((await ctl("node ls -q")).trim().split("\n")).toHaveLength(3);
   });
 
   test("fails with an expired token", async () => {
-    const userData = await createUserData("archive", "--ttl", "1s");
+    const token = await createToken("1s");
     await untilPrints("cluster token ls", /expired/);
-    await expectRefusal(loser, await boot(loser, userData), "has expired");
+    await expectRefusal(loser, await retry(loser, token), "has expired");
   });
 
   test("fails with a revoked token, also after an earlier backup is restored", async () => {
     // The first user starts the audit log.
     await ctl("user add ci --role viewer --expires 1d");
-    const userData = await createUserData("archive", "--ttl", "2h");
+    const token = await createToken("2h");
     const id = (await ctl("cluster token ls -q")).trim().split("\n").at(-1);
     await ctl("cluster snapshot save /var/backup");
     await ctl(`cluster token revoke ${id}`);
-    await expectRefusal(loser, await boot(loser, userData), "was revoked;");
+    await expectRefusal(loser, await retry(loser, token), "was revoked;");
     const audit = await onManager("sh", "-c", "swarmctl audit --format json; journalctl -u swarmd");
     for (const verb of ["Create", "Revoke"])
       expect(audit).toMatch(new RegExp(`${verb}JoinToken.*${id}`));
@@ -152,7 +163,7 @@ describe.skipIf(!isPossible)("cloud-init", { timeout: 300_000 }, () => {
     await onManager("sh", "-ec", restore);
     await expectRefusal(
       loser,
-      await boot(loser, userData),
+      await retry(loser, token),
       "was revoked when the swarm was restored",
     );
   });
