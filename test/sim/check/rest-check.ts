@@ -2,6 +2,7 @@
 // updates replace pending tasks first.
 
 import type { Task } from "../../../packages/proto/gen/types.ts";
+import { judgeFitness } from "../../../packages/spec/src/fitness/judge-fitness.ts";
 import {
   compareTaskStates,
   isTaskDirty,
@@ -44,8 +45,10 @@ const expectations: readonly Expectation[] = [
       if (service === undefined || !isUpdateUnderWay(service) || isPinned(view, service, task))
         return true;
       const node = view.get("node", task.nodeId);
-      // A paused node gets no new task, and so none of the new version, until it is active again.
-      return node?.spec.availability === "PAUSE" || !isTaskDirty(service, task, node);
+      // A node that is paused or cannot start tasks gets no new one, and so none of the new version.
+      const isClosed =
+        node && (node.spec.availability === "PAUSE" || judgeFitness(node).isDisabled);
+      return isClosed || !isTaskDirty(service, task, node);
     },
   },
   {
