@@ -25,6 +25,7 @@ CMD ["swarmd", "--help"]
 
 FROM runtime AS prebuilt
 COPY packages/swarmd/dist/swarmd.cjs /usr/local/bin/swarmd
+COPY packages/swarmd/dist/*.node /usr/local/bin/
 COPY packages/swarmctl/dist/swarmctl.cjs /usr/local/bin/swarmctl
 COPY packages/swarmctl/dist/*.mjs /usr/local/bin/
 
@@ -41,5 +42,6 @@ RUN apt-get update \
     ca-certificates conntrack iproute2 iptables nftables openssh-client procps restic rsync wireguard-tools \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/packages/swarmd/dist/swarmd.cjs /usr/local/bin/swarmd
+COPY --from=build /source/packages/swarmd/dist/*.node /usr/local/bin/
 COPY --from=build /source/packages/swarmctl/dist/swarmctl.cjs /usr/local/bin/swarmctl
 COPY --from=build /source/packages/swarmctl/dist/*.mjs /usr/local/bin/

@@ -32,6 +32,8 @@ catalog:
   "@codemirror/state": 6.7.6
   "@codemirror/view": 6.45.0
   "@grpc/grpc-js": 1.14.7
+  "@koromix/koffi-linux-arm64": 3.5.1
+  "@koromix/koffi-linux-x64": 3.5.1
   "@lezer/highlight": 1.2.5
   "@noble/ciphers": 2.5.0
   "@tanstack/react-virtual": 3.15.8
@@ -55,6 +57,7 @@ catalog:
   fast-check: 5.0.1
   ink: 8.0.0
   jose: 6.3.3
+  koffi: 3.5.1
   long: 5.3.2
   node-diff3: 4.0.0
   node-forge: 2.0.0
@@ -86,3 +89,5 @@ allowBuilds:
   ssh2: false
   # Its install script only prints a notice.
   protobufjs: false
+  # Its install script compiles the native module where no prebuilt one fits. swarmd uses only prebuilt ones.
+  koffi: false

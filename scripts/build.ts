@@ -1,5 +1,5 @@
 // Bundles the two programs into packages/*/dist/{swarmd,swarmctl}.cjs. They depend only on the pinned major version of
-// Node. Rarely used parts of swarmctl are separate bundles, loaded on demand.
+// Node, and swarmd on the native module beside it. Rarely used parts of swarmctl are separate bundles, loaded on demand.
 import { createHash } from "node:crypto";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -7,6 +7,7 @@ import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
 import { bypassBarrels } from "./build/bypass-barrels.ts";
 import { templatesFile, writeClientTemplates } from "./build/client-templates.ts";
 import { deferLibraries } from "./build/defer-libraries.ts";
+import { copyNativeModules, nativeModules } from "./build/native-modules.ts";
 import { buildPage } from "./build/page.ts";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
 
@@ -114,6 +115,7 @@ const outputOf = ({ name }: ProgramRecord): string => `packages/${name}/dist/${n
 /** All build outputs. The files of each program must be installed in the same directory. */
 export const builtFiles: readonly string[] = [
   ...programs.map(outputOf),
+  ...nativeModules,
   ...parts.map(({ output }) => output),
   templatesFile,
 ];
@@ -178,6 +180,7 @@ export async function buildPrograms(): Promise<readonly string[]> {
     tellSize(output);
   }
   writeClientTemplates(inputs);
+  inputs.push(copyNativeModules());
   return [...new Set(inputs)].sort();
 }
 
@@ -191,6 +194,8 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
     entryPoints: [program.entry],
     outfile: output,
     format: "cjs",
+    // Only the sources look for dependencies relative to their own file.
+    define: { bundlePath: "module.filename", "import.meta.url": "undefined" },
     banner: {
       js: `${head}\nvar program = function () { return (function (require, module, __dirname, Import, keepCompiled) {`,
     },
@@ -251,7 +256,7 @@ function writeManifest(program: ProgramRecord): void {
     license,
     type: "module",
     bin: { [name]: basename(output) },
-    files: ["*.cjs", "*.mjs"],
+    files: ["*.cjs", "*.mjs", "*.node"],
     engines: { node: `>=${nodeMajor}` },
   };
   writeFileSync(join(dir, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);

@@ -206,7 +206,7 @@ export const layers: readonly Layer[] = [
       "pino",
       "prom-client",
     ],
-    mayImportTypes: [`${core}/model`, `${core}/usage`],
+    mayImportTypes: [`${core}/model`, `${core}/usage`, "koffi"],
   },
   {
     path: `${shell}/dns`,

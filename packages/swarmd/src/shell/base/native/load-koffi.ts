@@ -1,0 +1,65 @@
+// Loads koffi's native module. koffi's own loader is not used, because it searches directories that a bundle lacks.
+import { lstatSync, type Stats } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import type koffi from "koffi";
+
+/** koffi's API, without the deprecated functions that its JavaScript wrapper adds. */
+export type Koffi = Omit<typeof koffi, "introspect" | "resolve">;
+
+/** The path of the running bundle. Defined by the build, and undefined when swarmd runs from source. */
+declare const bundlePath: string | undefined;
+
+/** The architectures that have a module, by Node's names. */
+export const koffiArchitectures: readonly string[] = ["arm64", "x64"];
+
+/** The module's file name in the directory of the bundle. */
+export function nameKoffiFile(architecture: string): string {
+  return `koffi-linux-${architecture}.node`;
+}
+
+/** The module's path among the dependencies of the sources. */
+export function findKoffiDependency(architecture: string): string {
+  const name = `@koromix/koffi-linux-${architecture}/linux_${architecture}/koffi.node`;
+  return createRequire(import.meta.url).resolve(name);
+}
+
+let loaded: Koffi | undefined;
+
+/** Returns koffi, which is loaded by the first call. Throws an error that states the cause if it cannot be loaded. */
+export function loadKoffi(): Koffi {
+  if (loaded !== undefined) return loaded;
+  const module = { exports: {} };
+  process.dlopen(module, findModule());
+  loaded = module.exports as Koffi;
+  return loaded;
+}
+
+function findModule(): string {
+  const { arch, platform } = process;
+  if (platform !== "linux" || !koffiArchitectures.includes(arch)) {
+    throw new Error(`there is no native module for ${platform} on ${arch}`);
+  }
+  if (typeof bundlePath === "undefined") return findKoffiDependency(arch);
+  const path = join(dirname(bundlePath), nameKoffiFile(arch));
+  const file = lstatSync(path, { throwIfNoEntry: false });
+  if (file === undefined) throw new Error(`${path} is missing`);
+  // An upgrade may already have removed the bundle.
+  const bundle = lstatSync(bundlePath, { throwIfNoEntry: false });
+  if (!isProtected(file, bundle ?? { uid: 0, gid: 0, mode: 0 })) {
+    throw new Error(`${path} is writable by users who cannot write ${bundlePath}`);
+  }
+  return path;
+}
+
+type Access = Pick<Stats, "uid" | "gid" | "mode">;
+
+/**
+ * Whether only root, and those who could change the bundle itself, can change the file. In a shared directory such as
+ * /tmp, anyone can put a file beside the bundle.
+ */
+export function isProtected(file: Access, bundle: Access): boolean {
+  const writers = file.mode & 0o022;
+  const sharedWriters = bundle.mode & (file.gid === bundle.gid ? 0o022 : 0o002);
+  return (file.uid === 0 || file.uid === bundle.uid) && (writers & ~sharedWriters) === 0;
+}
