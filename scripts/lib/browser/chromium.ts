@@ -1,13 +1,17 @@
 // Starts the system's Chromium. Playwright's own browsers are never downloaded.
 
+import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
-import { findProgram } from "../base/search-path.ts";
+import { run } from "../base/run.ts";
+import { environment, findProgram } from "../base/search-path.ts";
 
 export async function launchChromium(): Promise<Browser> {
-  const executablePath = findProgram("chromium");
-  if (executablePath === undefined) throw new Error("chromium is not on the PATH: install it");
+  const program = findProgram("chromium");
+  if (program === undefined) throw new Error("chromium is not on the PATH: install it");
+  const canIsolate = findProgram("ip") && (await run("unshare", ["--net", "true"])).status === 0;
   return await chromium.launch({
-    executablePath,
+    executablePath: canIsolate ? join(import.meta.dirname, "isolated-chromium.sh") : program,
+    env: environment,
     args: [
       "--disable-gpu",
       "--disable-quic",
