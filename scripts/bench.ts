@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
 import { measureBackup } from "./bench/backup.ts";
 import { compareWithBaseline } from "./bench/baseline.ts";
+import { chooseEngine, type EngineChoice, parseEngineChoice } from "./bench/choose-engine.ts";
 import { measureChurn } from "./bench/churn.ts";
 import { describeConditions, watchStolenTime } from "./bench/conditions.ts";
 import { measureCreateService } from "./bench/create-service.ts";
@@ -159,6 +160,8 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --baseline COMMIT compare the working tree with this commit instead of with Docker;
                     supported by ${pairedNames.join(", ")}
   --directory PATH  where to store state, which selects the disk to measure (default ${tmpdir()})
+  --engine WHICH    the Docker Engine to start: newest, which is downloaded from Debian (default),
+                    or installed; the fault matrix always uses the newest
   --install         install Docker with apt-get if it is missing (requires root)
 
 ${faultUsage}`;
@@ -173,6 +176,7 @@ interface Options {
   readonly seed: number;
   readonly baseline: string | undefined;
   readonly directory: string;
+  readonly engine: EngineChoice;
   readonly install: boolean;
   readonly faults: FaultOptions;
 }
@@ -192,7 +196,8 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
   if (options.names.some((name) => name !== "faults")) await buildPrograms();
   const { names, rounds, baseline, directory: parent, install } = options;
   const figures: Figure[] = [];
-  let conditions = await describeConditions(undefined, parent);
+  const dockerVersion = await chooseEngine(options.engine, install);
+  let conditions = await describeConditions(dockerVersion, undefined, parent);
   const describeStolen = watchStolenTime();
   let startedCount = 0;
   const measure = async <Where>(
@@ -222,8 +227,9 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       measure({ "idle-memory": compareIdle, "node-ls": compareNodeLs }, both),
     );
   } else if (hasShared) {
-    await withWorld({ parent, wantsEngine, install, signal }, async (world) => {
-      conditions = await describeConditions(world.engine, world.directory);
+    const mayShare = dockerVersion === undefined;
+    await withWorld({ parent, wantsEngine, mayShare, signal }, async (world) => {
+      conditions = await describeConditions(dockerVersion, world.engine, world.directory);
       await measure(shared, world);
     });
   }
@@ -248,6 +254,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
       seed: { type: "string" },
       baseline: { type: "string" },
       directory: { type: "string" },
+      engine: { type: "string", default: "newest" },
       install: { type: "boolean" },
       ...faultFlags,
       help: { type: "boolean", short: "h" },
@@ -290,6 +297,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
     seed: count("seed", 1, seedMax),
     baseline: values.baseline,
     directory,
+    engine: parseEngineChoice(values.engine),
     install: values.install ?? false,
     faults: parseFaultOptions(values),
   };

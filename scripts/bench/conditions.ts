@@ -7,6 +7,7 @@ const bytesPerGib = 1024 ** 3;
 
 /** Describes the environment in one line, because results from different machines are not comparable. */
 export async function describeConditions(
+  dockerVersion: string | undefined,
   engine: Engine | undefined,
   directory: string,
 ): Promise<string> {
@@ -20,8 +21,9 @@ export async function describeConditions(
     `Linux ${release()}`,
     `Node ${process.versions.node}`,
     `state on ${fileSystemOf(directory)}`,
-    ...(engine === undefined ? [] : [await describeEngine(engine)]),
   ];
+  if (engine !== undefined) parts.push(await describeEngine(engine));
+  else if (dockerVersion !== undefined) parts.push(`Docker ${dockerVersion}`);
   return parts.join("; ");
 }
 

@@ -7,7 +7,7 @@ import { isOnPath } from "../lib/debian/debian-packages.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../lib/images/test-image.ts";
 import { type Cluster, roles, type Workload } from "./everyday/cluster.ts";
-import { readMemoryMib, watchCpu } from "./everyday/footprint.ts";
+import { memoryKinds, readMemory, watchCpu } from "./everyday/footprint.ts";
 import { hasNomadFor, startNomad } from "./everyday/nomad-cluster.ts";
 import { Operations } from "./everyday/operations.ts";
 import { type Network, startSwarm } from "./everyday/swarm-cluster.ts";
@@ -168,8 +168,9 @@ async function measureIdle(
   await pause(idleMs, undefined, { signal });
   for (const { subject, role, readCpu } of hosts) {
     record(subject, `${role} CPU, ${tasks} tasks`, "%", readCpu());
-    const memoryMib = readMemoryMib(subject.cluster.listProcesses(role));
-    record(subject, `${role} memory, ${tasks} tasks`, "MiB", memoryMib);
+    const memory = readMemory(subject.cluster.listProcesses(role));
+    for (const kind of memoryKinds)
+      record(subject, `${role} ${kind} memory, ${tasks} tasks`, "MiB", memory[kind]);
   }
 }
 

@@ -6,7 +6,7 @@ import { isOnPath } from "../lib/debian/debian-packages.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../lib/images/test-image.ts";
 import type { Cluster } from "./everyday/cluster.ts";
-import { readMemoryMib, watchCpu } from "./everyday/footprint.ts";
+import { type Memory, memoryKinds, readMemory, watchCpu } from "./everyday/footprint.ts";
 import { Operations } from "./everyday/operations.ts";
 import { startSwarm } from "./everyday/swarm-cluster.ts";
 import type { Place } from "./managers.ts";
@@ -55,7 +55,15 @@ export async function measureIdleCpu(
       ]);
       return [
         ...compare(`${name}: idle CPU`, "%", ours.cpu, theirs.cpu),
-        ...compare(`${name}: memory`, "MiB", ours.memory, theirs.memory),
+        ...memoryKinds.flatMap((kind) => {
+          const select = (samples: readonly Memory[]) => samples.map((memory) => memory[kind]);
+          return compare(
+            `${name}: ${kind} memory`,
+            "MiB",
+            select(ours.memory),
+            select(theirs.memory),
+          );
+        }),
       ];
     });
     return (await Promise.all(figures)).flat();
@@ -68,15 +76,15 @@ async function sample(
   cluster: Cluster,
   rounds: number,
   signal: AbortSignal,
-): Promise<Record<"cpu" | "memory", number[]>> {
+): Promise<{ readonly cpu: readonly number[]; readonly memory: readonly Memory[] }> {
   const list = (): readonly string[] => cluster.listProcesses("worker");
   const cpu: number[] = [];
-  const memory: number[] = [];
+  const memory: Memory[] = [];
   while (cpu.length < rounds) {
     const readCpu = watchCpu(list);
     await pause(roundMs, undefined, { signal });
     cpu.push(readCpu());
-    memory.push(readMemoryMib(list()));
+    memory.push(readMemory(list()));
   }
   return { cpu, memory };
 }

@@ -2,7 +2,7 @@
 import { readIfThere } from "../lib/base/read-if-there.ts";
 import { runOrThrow } from "../lib/base/run.ts";
 import type { ContainerHosts } from "../lib/hosts/container-hosts.ts";
-import { readMib } from "./idle-memory.ts";
+import { readMib } from "./everyday/footprint.ts";
 
 const intervalMs = 100;
 

@@ -1,7 +1,7 @@
 // Kills and restarts a manager with a large store. Measures the time until it serves requests, and memory per task.
-import { readFileSync } from "node:fs";
 import { say, waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
+import { readMemory } from "./everyday/footprint.ts";
 import { fillStore, services, tasks } from "./full-store.ts";
 import { readHeap } from "./inspector.ts";
 import { connect, type Managers, type Place, withManagers } from "./managers.ts";
@@ -13,6 +13,7 @@ const bytesPerMib = 1024 ** 2;
 
 interface Memory {
   readonly rssBytes: number;
+  readonly privateBytes: number;
   readonly heapBytes: number;
 }
 
@@ -59,6 +60,7 @@ function toFigures(measured: {
       summary: summarize(ratios(times, Array(times.length).fill(empty))),
     },
     { name: "RSS after restart", unit: "MiB", summary: summarize(mib("rssBytes")) },
+    { name: "private memory after restart", unit: "MiB", summary: summarize(mib("privateBytes")) },
     { name: "heap in use after restart", unit: "MiB", summary: summarize(mib("heapBytes")) },
     { name: "RSS per task", unit: "B", summary: summarize(perTask("rssBytes")) },
     { name: "heap in use per task", unit: "B", summary: summarize(perTask("heapBytes")) },
@@ -99,7 +101,10 @@ async function ask(manager: LocalNode): Promise<number | undefined> {
 async function measureMemory(node: LocalNode): Promise<Memory> {
   // Read the heap first: that forces a garbage collection, so the RSS excludes garbage too.
   const { allBytes: heapBytes } = await readHeap(node);
-  const status = readFileSync(`/proc/${node.process?.pid}/status`, "utf8");
-  const rssKib = Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]);
-  return { rssBytes: rssKib * 1024, heapBytes };
+  const memory = readMemory([String(node.process?.pid)]);
+  return {
+    rssBytes: memory.resident * bytesPerMib,
+    privateBytes: memory.private * bytesPerMib,
+    heapBytes,
+  };
 }

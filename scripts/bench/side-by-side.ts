@@ -14,7 +14,7 @@ import type { LocalNode } from "../lib/swarm/local-node.ts";
 import { toSwarmctlCommand } from "../lib/swarm/local-swarm.ts";
 import { buildBaseline, comparePair, orderOfSides, type Pair } from "./baseline.ts";
 import { roles } from "./everyday/cluster.ts";
-import { readMemoryMib, watchCpu } from "./everyday/footprint.ts";
+import { type Memory, memoryKinds, readMemory, watchCpu } from "./everyday/footprint.ts";
 import { time } from "./node-ls.ts";
 import type { Figure } from "./report.ts";
 import { median } from "./statistics.ts";
@@ -94,19 +94,21 @@ export async function compareIdle({ sides, signal }: SideBySide): Promise<readon
       const [main] = list().filter((pid) => executableOf(pid) === process.execPath);
       const swarmd = (): readonly string[] =>
         list().filter((pid) => pid === main || String(parentOf(Number(pid))) === main);
-      return { swarmd, readCpu: watchCpu(list), memory: [] as number[] };
+      return { swarmd, readCpu: watchCpu(list), memory: [] as Memory[] };
     }),
   }));
   for (let sample = 0; sample < memorySamples; sample += 1) {
     await pause(idleMs / memorySamples, undefined, { signal });
     for (const { memory, swarmd } of watched.flatMap(({ hosts }) => hosts))
-      memory.push(readMemoryMib(swarmd()));
+      memory.push(readMemory(swarmd()));
   }
   return watched.flatMap(({ hosts, role }) => {
-    const memory = mapPair(hosts, (host) => host.memory);
     const cpu = mapPair(hosts, ({ readCpu }) => [readCpu()]);
     return [
-      ...comparePair(`idle ${role}, RSS of swarmd and its helpers`, "MiB", memory),
+      ...memoryKinds.flatMap((kind) => {
+        const memory = mapPair(hosts, (host) => host.memory.map((sample) => sample[kind]));
+        return comparePair(`idle ${role}, ${kind} memory of swarmd and its helpers`, "MiB", memory);
+      }),
       ...comparePair(`idle ${role}, CPU of the host`, "%", cpu),
     ];
   });

@@ -15,8 +15,8 @@ export interface WorldOptions {
   /** The parent of the state directories, which determines the disk that is measured. */
   readonly parent: string;
   readonly wantsEngine: boolean;
-  /** Whether a missing engine may be installed. */
-  readonly install: boolean;
+  /** Whether an engine that is already running may be used. */
+  readonly mayShare: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -42,7 +42,7 @@ export async function withWorld(
   let control: Control | undefined;
   try {
     engine = options.wantsEngine
-      ? await findOrStartEngine(join(directory, "engine"), options.install)
+      ? await findOrStartEngine(join(directory, "engine"), options.mayShare)
       : undefined;
     signal.throwIfAborted();
     const flags = engine
@@ -65,10 +65,13 @@ export async function withWorld(
 }
 
 /** Returns an engine that has the test image. If none is available, reports the reason and returns undefined. */
-async function findOrStartEngine(directory: string, install: boolean): Promise<Engine | undefined> {
+async function findOrStartEngine(
+  directory: string,
+  mayShare: boolean,
+): Promise<Engine | undefined> {
   let engine: Engine | undefined;
   try {
-    engine = await ensureEngine({ directory, install });
+    engine = await ensureEngine({ directory, install: false, mayShare });
     await ensureTestImage(engine.socketPath, benchImage);
     return engine;
   } catch (error) {

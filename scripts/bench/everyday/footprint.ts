@@ -2,26 +2,36 @@
 import { globSync } from "node:fs";
 import { readIfThere } from "../../lib/base/read-if-there.ts";
 import { executableOf } from "../../lib/hosts/host-processes.ts";
-import { readMib } from "../idle-memory.ts";
 
 const msPerTick = 10;
 
+export const memoryKinds = ["resident", "private"] as const;
+
 /**
- * Returns resident memory, with mapped files counted once per executable. The sum of RSS would count the code of 100
- * shims 100 times, and PSS would share it with the other simulated hosts.
+ * In MiB. Private memory is what no file backs, so the kernel cannot reclaim it without swap. Resident memory adds mapped
+ * files, once per executable: the sum of RSS would count the code of 100 shims 100 times, and PSS would share it with the
+ * other simulated hosts.
  */
-export function readMemoryMib(pids: readonly string[]): number {
-  const read = (pid: string, field: string): number =>
-    readMib(readIfThere(`/proc/${pid}/status`), field) ?? 0;
+export type Memory = Readonly<Record<(typeof memoryKinds)[number], number>>;
+
+/** Returns the total memory of the processes. One that has exited counts as zero. */
+export function readMemory(pids: readonly string[]): Memory {
   const files = new Map<string, number>();
+  let anonymous = 0;
   for (const pid of pids) {
+    const status = readIfThere(`/proc/${pid}/status`);
+    const read = (field: string): number => readMib(status, field) ?? 0;
     const executable = executableOf(pid);
-    files.set(executable, Math.max(files.get(executable) ?? 0, read(pid, "RssFile")));
+    files.set(executable, Math.max(files.get(executable) ?? 0, read("RssFile")));
+    anonymous += read("RssAnon") + read("RssShmem");
   }
-  return sum([
-    ...files.values(),
-    ...pids.map((pid) => read(pid, "RssAnon") + read(pid, "RssShmem")),
-  ]);
+  return { resident: anonymous + sum([...files.values()]), private: anonymous };
+}
+
+/** Reads a kB field from a /proc file and returns it in MiB. */
+export function readMib(text: string, field: string): number | undefined {
+  const kib = new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(text)?.[1];
+  return kib === undefined ? undefined : Number(kib) / 1024;
 }
 
 /** Starts measuring. The returned function reports the CPU usage since this call, in percent of one core. */

@@ -2,9 +2,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { hasReleaseFor } from "../../lib/swarm/previous-release.ts";
 import { buildBaseline, comparePair, orderOfSides, type Pair } from "../baseline.ts";
+import { type Memory, memoryKinds } from "../everyday/footprint.ts";
 import type { Figure } from "../report.ts";
 import { summarize } from "../statistics.ts";
-import type { Memory } from "./swarmd-memory.ts";
 import { measureThroughput } from "./throughput.ts";
 import { TwoHosts } from "./two-hosts.ts";
 
@@ -65,8 +65,8 @@ async function compareMemory(
     before.push(both[0].readWorkerMemory());
     after.push(both[1].readWorkerMemory());
   }
-  return (["RSS", "PSS"] as const).flatMap((kind) => {
-    const name = `worker with ${tasksCount} tasks, ${kind}`;
+  return memoryKinds.flatMap((kind) => {
+    const name = `worker with ${tasksCount} tasks, ${kind} memory`;
     const series: Pair<number[]> = [before.map((one) => one[kind]), after.map((one) => one[kind])];
     const growth = series[1].map((value, round) => value - (series[0][round] ?? Number.NaN));
     return [

@@ -2,10 +2,7 @@
 
 import { globSync } from "node:fs";
 import { readIfThere } from "../../lib/base/read-if-there.ts";
-import { readMib } from "../idle-memory.ts";
-
-/** In MiB. RSS counts a shared page in every process that maps it; PSS divides it among them. */
-export type Memory = Readonly<Record<"RSS" | "PSS", number>>;
+import { type Memory, readMemory } from "../everyday/footprint.ts";
 
 /** `launcher` is the process that was started to enter the host; swarmd is the first Node process below it. */
 export function readSwarmdMemory(launcher: number | undefined): Memory {
@@ -13,10 +10,7 @@ export function readSwarmdMemory(launcher: number | undefined): Memory {
     readIfThere(`/proc/${pid}/cmdline`).startsWith(`${process.execPath}\0`),
   );
   if (swarmd === undefined) throw new Error("swarmd exited while its memory was measured");
-  const rollups = listProcessTree(swarmd).map((pid) => readIfThere(`/proc/${pid}/smaps_rollup`));
-  const sum = (field: string): number =>
-    rollups.reduce((total, text) => total + (readMib(text, field) ?? 0), 0);
-  return { RSS: sum("Rss"), PSS: sum("Pss") };
+  return readMemory(listProcessTree(swarmd));
 }
 
 function listProcessTree(pid: string): readonly string[] {

@@ -6,7 +6,8 @@ import type { Timestamp } from "../../../packages/proto/gen/types.ts";
 import { runOrThrow } from "../../lib/base/run.ts";
 import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../lib/hosts/dns-upstream.ts";
-import { type Memory, readSwarmdMemory } from "./swarmd-memory.ts";
+import type { Memory } from "../everyday/footprint.ts";
+import { readSwarmdMemory } from "./swarmd-memory.ts";
 import { type NetworkPath, streamPort } from "./throughput.ts";
 
 const program = join(import.meta.dirname, "peer-program.ts");

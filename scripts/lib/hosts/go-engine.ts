@@ -18,12 +18,12 @@ import { callEngine } from "../engine/engine-api.ts";
 import { cgroupsOf, removeCgroups } from "../engine/engine-slot.ts";
 import type { NodePlace } from "../swarm/local-node.ts";
 
-const { SWARMKIT_TEST_ENGINE_BINARY: engineBinary } = process.env;
+const readEngineBinary = (): string | undefined => process.env["SWARMKIT_TEST_ENGINE_BINARY"];
 const answerTimeoutMs = 30_000;
 
 /** Whether tests can start their own engines. Reports the file as skipped if not. */
 export function hasGoEngine(fileName: string): boolean {
-  if (engineBinary !== undefined) return hasProgramsFor(fileName, hostPrograms);
+  if (readEngineBinary() !== undefined) return hasProgramsFor(fileName, hostPrograms);
   return skip(fileName, "needs root and dockerd (SWARMKIT_TEST_ENGINE_BINARY is not set)");
 }
 
@@ -292,7 +292,7 @@ export class GoEngine {
 
   #command(): readonly string[] {
     const root = this.path;
-    const program = this.#unpacked ? "dockerd" : (engineBinary ?? "dockerd");
+    const program = this.#unpacked ? "dockerd" : (readEngineBinary() ?? "dockerd");
     // Bind-mount private directories over the paths that dockerd and containerd hard-code.
     const script =
       'hostname "$1"; shift; ip link set lo up; mkdir -p /run/docker /etc/docker /run/containerd; ' +
