@@ -27,6 +27,8 @@ function layerOf(file: string): Layer | undefined {
 }
 
 function isAllowed(layer: Layer, target: string, isTypeOnly: boolean): boolean {
+  // Every call into a C library goes through the bindings beside the loader.
+  if (target.endsWith("/load-koffi.ts")) return layer.path === `${shell}/base/native`;
   if (target.startsWith(swarmctl) && rankOf(target) > rankOf(layer.path)) return false;
   // In swarmctl, a layer does not include the layers in its subdirectories.
   if (target.startsWith(swarmctl) && !layer.mayImport.includes(swarmctl))

@@ -120,8 +120,7 @@ export const layers: readonly Layer[] = [
   component("local-data", `${core}/container`),
   component("log-search", "@swarmkit/proto"),
   component("agent", `${core}/log-search`),
-  ...["allocator", "autoscale", "ca"].map((name) => component(name)),
-  component("scheduler"),
+  ...["allocator", "autoscale", "ca", "scheduler"].map((name) => component(name)),
   // Admission asks the scheduler's filters whether a node could start a replacement.
   component("control", `${core}/container`, `${core}/scheduler`),
   component("csi"),
@@ -206,8 +205,9 @@ export const layers: readonly Layer[] = [
       "pino",
       "prom-client",
     ],
-    mayImportTypes: [`${core}/model`, `${core}/usage`, "koffi"],
+    mayImportTypes: [`${core}/model`, `${core}/usage`],
   },
+  { path: `${shell}/base/native`, mayImport: ["node:"], mayImportTypes: ["koffi"] },
   {
     path: `${shell}/dns`,
     mayImport: [`${core}/lib`, `${core}/zone`, `${shell}/base`, "dns-packet", "node:"],
