@@ -17,6 +17,8 @@ export interface Clock {
 /** The longest delay that Node.js timers support. Later deadlines take several timers. */
 const timerDelayMsMax = 2 ** 31 - 1;
 const { timeOrigin } = performance;
+/** Node.js counts timers in whole milliseconds since this time. */
+const tickOrigin = timeOrigin - Number(process.hrtime.bigint()) / 1e6 + performance.now();
 
 /**
  * The system clock: the wall time at process start plus the monotonic time since. Wall clock adjustments are ignored,
@@ -50,7 +52,11 @@ function armTimer(atMs: Millis, fire: () => void): CancelTimer {
   let timer: NodeJS.Timeout;
   let turn: NodeJS.Immediate | undefined;
   const arm = (): void => {
-    const delayMs = Math.max(0, Math.ceil(atMs - systemClock.now()));
+    // With a delay from the middle of a millisecond, timers would fire early, and those for the same time apart.
+    const delayMs = Math.max(
+      0,
+      Math.ceil(atMs - tickOrigin) - Math.floor(systemClock.now() - tickOrigin),
+    );
     timer = setTimeout(check, Math.min(delayMs, timerDelayMsMax));
   };
   const check = (): void => {

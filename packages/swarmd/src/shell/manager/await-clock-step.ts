@@ -7,10 +7,11 @@ import { runRecords } from "@swarmkit/spec/releases";
 import type { Millis } from "../../core/lib/time.ts";
 import { listRecords } from "../../core/records/records.ts";
 import type { ReadView } from "../../core/store/types.ts";
+import { untilBeat } from "../base/beat.ts";
 import { type Clock, measureStep } from "../base/clock.ts";
 import { pause } from "../base/pause.ts";
 
-const checkMs: Millis = 2000;
+const checkMs: Millis = 1500;
 /** Some swarms always have an operation in progress. */
 const postponeMsMax: Millis = 3_600_000;
 /** Two time services that disagree would otherwise restart the manager all the time. */
@@ -30,7 +31,11 @@ export interface ClockStepOptions {
 export async function awaitClockStep(options: ClockStepOptions): Promise<Millis | undefined> {
   const { certificate, clock, signal, view, wallNow } = options;
   let agreedAt = clock.now();
-  for (let waitMs = options.followsStep ? spacingMs : checkMs; ; waitMs = checkMs) {
+  for (
+    let waitMs = options.followsStep ? spacingMs : checkMs;
+    ;
+    waitMs = untilBeat(clock, checkMs)
+  ) {
     await pause(clock, waitMs, signal);
     if (signal.aborted) return undefined;
     const stepMs = measureStep(clock, wallNow());

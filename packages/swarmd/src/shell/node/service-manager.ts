@@ -4,6 +4,7 @@ import { execFile, execFileSync } from "node:child_process";
 import { promisify } from "node:util";
 import type { Millis } from "../../core/lib/time.ts";
 import { type NodeCondition, ServiceReport } from "../../core/node/service-report.ts";
+import { untilBeat } from "../base/beat.ts";
 import type { CancelTimer, Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 
@@ -66,7 +67,10 @@ export class ServiceManager {
       await this.#tell(look());
       if (this.#isSilent) return;
       const { clock } = this.#options;
-      this.#cancelLook = clock.setTimer(clock.now() + lookEveryMs, () => void tell());
+      this.#cancelLook = clock.setTimer(
+        clock.now() + untilBeat(clock, lookEveryMs),
+        () => void tell(),
+      );
     };
     void tell();
   }

@@ -1,6 +1,7 @@
 // Tracks whether the engine is stopped or hung.
 import type { EngineCondition } from "../../../core/agent/unreported-exit.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { untilBeat } from "../../base/beat.ts";
 import type { Clock } from "../../base/clock.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { pause, settlesWithin, waitAtMost } from "../../base/pause.ts";
@@ -8,9 +9,10 @@ import type { Engine } from "./engine.ts";
 import type { DockerInfo } from "./engine-info.ts";
 import { holdConnection, probeEngine } from "./engine-probe.ts";
 
-const probeIntervalMs: Millis = 5000;
 /** An engine that has just hung reports no exit, so tasks also check their processes between probes. */
 const processCheckMs: Millis = 1500;
+/** With `hungMs.made`, this bounds the time until a hang is noticed, so probes do not slow down at rest. */
+const checksPerProbe = 3;
 export const engineTickMs: Millis = 500;
 /** With socket activation, a stopped engine's socket still accepts connections. */
 const stoppedMs: Millis = 1500;
@@ -63,13 +65,20 @@ export class EngineMonitor {
     while (!this.#signal.aborted) {
       this.#doubt = Promise.withResolvers();
       await this.#probe();
-      await pause(this.#clock, engineTickMs, this.#signal);
-      if (this.fault !== undefined) continue;
-      void this.#watchForShutdown();
-      for (let ms = engineTickMs; ms < probeIntervalMs; ms += processCheckMs) {
-        if (ms > engineTickMs) this.#wakeTasks();
-        await waitAtMost(this.#clock, processCheckMs, this.#doubt.promise, this.#signal);
-      }
+      const earliest = this.#clock.now() + engineTickMs;
+      if (this.fault === undefined) await this.#checkProcesses();
+      if (this.#clock.now() < earliest)
+        await pause(this.#clock, earliest - this.#clock.now(), this.#signal);
+    }
+  }
+
+  /** Returns when the next probe is due, which also checks the processes. */
+  async #checkProcesses(): Promise<void> {
+    void this.#watchForShutdown();
+    for (let count = 0; count < checksPerProbe; count += 1) {
+      if (count > 0) this.#wakeTasks();
+      const waitMs = untilBeat(this.#clock, processCheckMs);
+      await waitAtMost(this.#clock, waitMs, this.#doubt.promise, this.#signal);
     }
   }
 

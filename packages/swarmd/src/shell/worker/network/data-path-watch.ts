@@ -14,6 +14,7 @@ import {
   PathTracker,
 } from "../../../core/network/paths.ts";
 import { Reachability, roundMs } from "../../../core/network/reachability.ts";
+import { untilBeat } from "../../base/beat.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -102,12 +103,10 @@ export class DataPathWatch {
       const before = this.faults;
       this.faults = this.#findFaults(paths);
       if (!isEqual(before, this.faults)) changed();
-      const restMs = this.#reachability.roundMsFor(this.#nodeCount);
-      await pause(
-        clock,
-        this.#loss.isMeasuring && !paths.some((it) => it.hasTasks) ? roundMs : restMs,
-        signal,
-      );
+      const isUrgent = this.#loss.isMeasuring && !paths.some((it) => it.hasTasks);
+      const periodMs = isUrgent ? roundMs : this.#reachability.roundMsFor(this.#nodeCount);
+      // The probes of a round that began late still need time to return.
+      await pause(clock, Math.max(untilBeat(clock, periodMs), roundMs / 2), signal);
     }
   }
 

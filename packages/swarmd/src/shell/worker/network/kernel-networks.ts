@@ -7,11 +7,7 @@ import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { findSmallerMtu, type PathLimits } from "../../../core/network/mtu-rules.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Path } from "../../../core/network/paths.ts";
-import {
-  encodeDatagram,
-  encodeEcho,
-  removeSendersScript,
-} from "../../../core/network/sender-rules.ts";
+import { encodeDatagram, removeSendersScript } from "../../../core/network/sender-rules.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
@@ -161,9 +157,9 @@ export class KernelNetworks {
   }
 
   /** The probe is lost if the kernel has no route to the peer, as the traffic of tasks would be. */
-  sendEcho({ address, id, networkId }: Path): void {
-    const route = this.find(networkId)?.routeTo(address);
-    if (route) this.#senders.send(route, encodeEcho(route, id));
+  sendEcho(path: Path): void {
+    const route = this.find(path.networkId)?.routeTo(path.address);
+    if (route) this.#senders.sendEcho(route, path);
   }
 
   /** Sends a datagram to a peer's DNS socket. It bypasses the bridge, where a container could intercept it by spoofing ARP. */

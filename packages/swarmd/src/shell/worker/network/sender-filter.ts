@@ -6,9 +6,11 @@ import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import { ChallengeSchedule } from "../../../core/network/challenge-schedule.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
+import type { Path } from "../../../core/network/paths.ts";
 import {
   type Challenge,
   encodeChallenge,
+  encodeEcho,
   forgetSendersScript,
   listChallenges,
   removeSendersScript,
@@ -41,6 +43,8 @@ export class SenderFilter {
   readonly #sockets = new Map<string, Socket>();
   /** Caches `usableSource`, which lists the host's interfaces synchronously. */
   readonly #sources = new Map<string, string>();
+  /** Caches the probes, which are sent twice a second. */
+  readonly #echoes = new WeakMap<Path, Challenge & { readonly packet: Uint8Array }>();
   #challenges: ReadonlyMap<string, Challenge> | undefined;
   #plans: readonly NetworkPlan[] = [];
   /** The last applied rules, without their secret. */
@@ -96,6 +100,15 @@ export class SenderFilter {
     const source = this.#sources.get(tunnel.source) ?? usableSource(tunnel.source);
     this.#sources.set(tunnel.source, source);
     sendDatagram(this.#socketFor(source), packet, tunnel.port, peer.host);
+  }
+
+  sendEcho(route: Challenge, path: Path): void {
+    let echo = this.#echoes.get(path);
+    if (echo?.network !== route.network || echo.peer !== route.peer) {
+      echo = { ...route, packet: encodeEcho(route, path.id) };
+      this.#echoes.set(path, echo);
+    }
+    this.send(route, echo.packet);
   }
 
   stop(): void {
@@ -177,7 +190,12 @@ export class SenderFilter {
   #socketFor(address: string): Socket {
     const known = this.#sockets.get(address);
     if (known !== undefined) return known;
-    const socket = createSocket(isIpv6(address) ? "udp6" : "udp4");
+    const family = isIpv6(address) ? 6 : 4;
+    // Peers are IP addresses, which the default lookup would validate and return asynchronously for each packet.
+    const socket = createSocket({
+      type: `udp${family}`,
+      lookup: (host, _, found) => found(null, host, family),
+    });
     this.#sockets.set(address, socket);
     // The host may just have lost the address. The next challenge tries again.
     socket.on("error", () => {
