@@ -13,7 +13,7 @@ import { setUpStandbyEverywhere } from "../worker/network/dns/standby.ts";
 import { exitStatuses, exitStatusOf } from "./exit-status.ts";
 import { unlockKeyVariable } from "./flag-sources.ts";
 import { parseFlags } from "./flags.ts";
-import { collectWhenIdle } from "./idle-collector.ts";
+import { releaseMemoryWhenIdle } from "./idle-memory.ts";
 import { SwarmNode } from "./node.ts";
 import { ServiceManager } from "./service-manager.ts";
 import { findStopReason } from "./stop-reason.ts";
@@ -101,8 +101,8 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   await Promise.race([node.start(), stopping.promise]).catch(fatal);
   if (typeof keepCompiled === "function") void keepCompiled();
   tuneCollector();
-  // A pause on a manager would delay Raft heartbeats.
-  collectWhenIdle(() => node.isWorker);
+  // The pause of a collection on a manager would delay Raft heartbeats.
+  releaseMemoryWhenIdle(() => node.isWorker);
   setInterval(forgetIdleMessages, idleMessagesMs);
   await stopping.promise;
   const reason = await findStopReason();
