@@ -8,6 +8,7 @@ import {
   type ExchangeTarget,
   readOnlyTarget,
 } from "../../packages/swarmd/src/shell/worker/agent/exchange-target.ts";
+import { ProbePace } from "../../packages/swarmd/src/shell/worker/agent/probe-pace.ts";
 import { UsageSampler } from "../../packages/swarmd/src/shell/worker/usage/usage-sampler.ts";
 
 export function simulateUsage(tasks: () => readonly Task[]): readonly ExchangeTarget[] {
@@ -17,6 +18,7 @@ export function simulateUsage(tasks: () => readonly Task[]): readonly ExchangeTa
     },
     tasks,
     stateDir: tmpdir(),
+    pace: new ProbePace(systemClock),
     clock: systemClock,
     log: silentLogger,
   });

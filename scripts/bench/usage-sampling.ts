@@ -4,6 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import { sampleSeconds } from "../../packages/swarmd/src/core/usage/usage.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
+import { ProbePace } from "../../packages/swarmd/src/shell/worker/agent/probe-pace.ts";
 import { ContainerUsage } from "../../packages/swarmd/src/shell/worker/docker/container-usage.ts";
 import { UsageSampler } from "../../packages/swarmd/src/shell/worker/usage/usage-sampler.ts";
 import { waitUntil } from "../lib/base/run.ts";
@@ -33,10 +34,12 @@ export async function measureUsageSampling(
   });
   const tasks = await control.listTasks(serviceId);
   const containers = new ContainerUsage(engine.socketPath, systemClock);
+  const pace = new ProbePace(systemClock);
   const sampler = new UsageSampler({
     executor: { readUsage: (running, isWatched) => containers.read(running, isWatched) },
     tasks: () => tasks,
     stateDir: directory,
+    pace,
     clock: systemClock,
     log: silentLogger,
   });
@@ -46,12 +49,14 @@ export async function measureUsageSampling(
     await setTimeout(roundMs + sampleSeconds * 500, undefined, { signal });
     const shares: number[] = [];
     while (shares.length < rounds) {
+      // As while a client watches the usage.
+      pace.wake();
       const before = process.cpuUsage();
       await setTimeout(roundMs, undefined, { signal });
       const { system, user } = process.cpuUsage(before);
       shares.push((100 * (system + user)) / 1000 / roundMs);
     }
-    const sampled = sampler.summarize()?.services[0]?.taskCount ?? 0;
+    const sampled = (await sampler.summarize())?.services[0]?.taskCount ?? 0;
     if (sampled !== replicas) throw new Error(`only ${sampled} of ${replicas} tasks were sampled`);
     return [
       {

@@ -21,6 +21,7 @@ import {
   LeaseRunner,
   type LeaseSource,
 } from "../../packages/swarmd/src/shell/worker/agent/lease-runner.ts";
+import { ProbePace } from "../../packages/swarmd/src/shell/worker/agent/probe-pace.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { FakeDispatcher } from "../../packages/swarmd/src/testing/fake-dispatcher.ts";
@@ -380,7 +381,8 @@ async function startNode(hasLiveRestore: boolean, parent?: string): Promise<void
 async function startAgent(): Promise<void> {
   const executor = new DockerExecutor({ socketPath: engine.socketPath, clock, log });
   const [stateDirectory, descriptionFile] = [at("state"), at("state/description")];
-  const host = new HostMonitor({ executor, stateDirectory, descriptionFile, clock, log });
+  const pace = new ProbePace(clock);
+  const host = new HostMonitor({ executor, stateDirectory, descriptionFile, pace, clock, log });
   const agent = new Agent({
     executor,
     host,

@@ -20,18 +20,15 @@ export class SampleRing {
     return this.#lastRound;
   }
 
-  /** Rounds must increase. Skipped rounds become gaps. */
-  add(round: number, sample: UsageSample): void {
-    for (let gap = Math.max(this.#lastRound + 1, round - roundsKept); gap < round; gap += 1) {
-      this.#isPresent[gap % roundsKept] = 0;
+  /** Stores a sample for each of its rounds. Rounds must increase. Skipped rounds become gaps. */
+  add({ from, to }: Rounds, sample: UsageSample): void {
+    const values = figures.map((figure) => sample[figure]);
+    for (let round = Math.max(this.#lastRound, to - roundsKept) + 1; round <= to; round += 1) {
+      const slot = round % roundsKept;
+      this.#isPresent[slot] = Number(round >= from);
+      this.#values.set(values, slot * figures.length);
     }
-    const slot = round % roundsKept;
-    this.#isPresent[slot] = 1;
-    this.#values.set(
-      figures.map((figure) => sample[figure]),
-      slot * figures.length,
-    );
-    this.#lastRound = round;
+    this.#lastRound = to;
   }
 
   count(rounds: Rounds): number {

@@ -72,9 +72,11 @@ test("recent CPU usage covers the last 30 s", () => {
 test("an hour is kept, and missed rounds do not show the previous hour", () => {
   for (let round = 0; round <= 1000; round += 1) record(round);
   expect(report({ historySeconds: 3600 })?.nodes[0]?.history).toHaveLength(roundsKept);
-  record(1003);
-  const history = report({ historySeconds: 25 })?.nodes[0]?.history;
-  expect(history?.map(({ timeMs }) => timeMs)).toEqual([-20_000, -15_000, 0]);
+  record(1008);
+  const history = report({ historySeconds: 50 })?.nodes[0]?.history;
+  expect(history?.map(({ timeMs }) => timeMs / 1000)).toEqual([
+    -45, -40, -25, -20, -15, -10, -5, 0,
+  ]);
 });
 
 test("a service's history outlives its tasks by an hour, and counts them only while they ran", () => {

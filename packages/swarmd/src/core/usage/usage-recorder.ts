@@ -7,9 +7,9 @@ import type {
   UsageSample,
 } from "@swarmkit/proto/types";
 import { listLongRunning, withContainer } from "@swarmkit/spec/pods";
-import { roundsKept, SampleRing } from "./sample-ring.ts";
+import { type Rounds, roundsKept, SampleRing } from "./sample-ring.ts";
 import { createSample, type Figure, figures, ratesBetween, sumSamples } from "./samples.ts";
-import { sampleSeconds, type UsageCounters } from "./usage.ts";
+import { restingRounds, sampleSeconds, type UsageCounters } from "./usage.ts";
 
 /** Maximum number of services whose history is kept after their last task on this node has stopped. */
 export const stoppedServicesMax = 100;
@@ -64,11 +64,15 @@ export class UsageRecorder {
   readonly #services = new Map<string, ServiceSeries>();
   #tasks = new Map<string, TaskSeries>();
   #capacity: HostCapacity | undefined;
+  #lastRound = -1;
 
+  /** Rates are averages since the previous reading, so they fill the rounds in between. A longer stall leaves a gap. */
   record(round: number, { host, capacity, tasks, counters }: Readings): void {
+    const rounds = { from: Math.max(this.#lastRound, round - restingRounds) + 1, to: round };
+    this.#lastRound = round;
     const seconds = (host.atMs - (this.#host.counters ?? host).atMs) / 1000;
     this.#capacity = capacity;
-    advance(this.#host, round, host);
+    advance(this.#host, rounds, host);
     if (this.#host.latest) integrate(this.#hostIntegrals, this.#host.latest, seconds);
     const known = this.#tasks;
     this.#tasks = new Map();
@@ -79,10 +83,10 @@ export class UsageRecorder {
         serviceId,
         containers: listLongRunning(spec).map(({ name }) => ({ name, ring: new SampleRing() })),
       };
-      advance(series, round, counters.get(id), advanceContainers(series, round, id, counters));
+      advance(series, rounds, counters.get(id), advanceContainers(series, rounds, id, counters));
       this.#tasks.set(id, series);
     }
-    this.#recordServices(round, tasks, seconds);
+    this.#recordServices(rounds, tasks, seconds);
     this.#evictServices(round);
   }
 
@@ -140,7 +144,7 @@ export class UsageRecorder {
     };
   }
 
-  #recordServices(round: number, tasks: readonly Task[], seconds: number): void {
+  #recordServices(rounds: Rounds, tasks: readonly Task[], seconds: number): void {
     for (const series of this.#services.values()) {
       series.latest = undefined;
       series.taskCount = 0;
@@ -160,7 +164,7 @@ export class UsageRecorder {
     }
     for (const { integrals, latest, ring } of this.#services.values()) {
       if (latest === undefined) continue;
-      ring.add(round, latest);
+      ring.add(rounds, latest);
       integrate(integrals, latest, seconds);
     }
   }
@@ -195,28 +199,32 @@ export class UsageRecorder {
 /** Returns rates, because a sum of counters would fall when a sidecar exits. */
 function advanceContainers(
   { containers }: TaskSeries,
-  round: number,
+  rounds: Rounds,
   taskId: string,
   counters: Readings["counters"],
 ): readonly UsageSample[] {
   return containers.flatMap((one, index) => {
     const own = counters.get(withContainer(taskId, one.name));
     // All containers see the same network interfaces.
-    advance(one, round, index === 0 ? counters.get(taskId) : own && { ...own, network: undefined });
+    advance(
+      one,
+      rounds,
+      index === 0 ? counters.get(taskId) : own && { ...own, network: undefined },
+    );
     return one.latest ?? [];
   });
 }
 
 function advance(
   series: Series,
-  round: number,
+  rounds: Rounds,
   counters: UsageCounters | undefined,
   parts: readonly UsageSample[] = [],
 ): void {
   series.latest = series.counters && counters && ratesBetween(series.counters, counters);
   series.counters = counters;
   if (parts.length > 1) series.latest &&= sumSamples(parts);
-  if (series.latest !== undefined) series.ring.add(round, series.latest);
+  if (series.latest !== undefined) series.ring.add(rounds, series.latest);
 }
 
 function integrate(integrals: Integrals, sample: UsageSample, seconds: number): void {

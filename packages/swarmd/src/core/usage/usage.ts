@@ -8,6 +8,8 @@ export const usagePathPrefix = "/swarmd/usage?";
 export const usageFeature = "usage";
 
 export const sampleSeconds = 5;
+/** A node at rest takes one sample in this many rounds of `sampleSeconds`. */
+export const restingRounds = 6;
 export const historySecondsMax = 3600;
 
 /** Bytes read and written, or received and transmitted. */

@@ -18,6 +18,7 @@ import { forwardTarget } from "../worker/agent/forward-target.ts";
 import { HostMonitor } from "../worker/agent/host-monitor.ts";
 import { Journal } from "../worker/agent/journal.ts";
 import type { LeaseRunner } from "../worker/agent/lease-runner.ts";
+import type { ProbePace } from "../worker/agent/probe-pace.ts";
 import { projectTarget } from "../worker/agent/project-target.ts";
 import { pullTarget } from "../worker/agent/pull-target.ts";
 import { LogArchive } from "../worker/logs/log-archive.ts";
@@ -37,6 +38,7 @@ export interface NodeAgentOptions {
   readonly condition: ConditionKeeper;
   readonly gossip: SwarmGossip;
   readonly entry: ClientEntry;
+  readonly pace: ProbePace;
   readonly usage: UsageSampler;
   /** Called on an unrecoverable error. The process must exit. */
   readonly fatal: (error: Error) => void;
@@ -147,12 +149,13 @@ async function listTargets(
 
 function createHostMonitor(
   { executor, paths }: NodeParts,
-  { condition, log }: NodeAgentOptions,
+  { condition, log, pace }: NodeAgentOptions,
 ): HostMonitor {
   const host = new HostMonitor({
     executor,
     stateDirectory: paths.root,
     descriptionFile: join(paths.worker, "description.pb"),
+    pace,
     clock: systemClock,
     log,
   });

@@ -31,6 +31,7 @@ import type { Manager } from "../manager/manager.ts";
 import { prepareStateDir } from "../manager/snapshots/prepare-state-dir.ts";
 import type { Agent } from "../worker/agent/agent.ts";
 import { Journal } from "../worker/agent/journal.ts";
+import { ProbePace } from "../worker/agent/probe-pace.ts";
 import { chooseExecutor } from "../worker/choose-executor.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createExecutorFactory } from "../worker/executor-factory.ts";
@@ -248,7 +249,7 @@ export class SwarmNode {
         isManager: role === "swarm-manager",
         certificateExpiry: () => readCertificateFacts(security.identity).notAfter,
         loads,
-        usage: () => this.#usage?.summarize(),
+        usage: async () => await this.#usage?.summarize(),
         ...networks,
       };
     });
@@ -358,10 +359,12 @@ export class SwarmNode {
     const { fatal, flags, log } = this.#options;
     const { security } = parts;
     const condition = this.#condition;
+    const pace = new ProbePace(systemClock);
     const usage = new UsageSampler({
       executor: parts.executor,
       tasks: () => this.#agent?.tasks() ?? [],
       stateDir: flags.stateDir,
+      pace,
       clock: systemClock,
       log,
     });
@@ -373,6 +376,7 @@ export class SwarmNode {
       log,
       fatal,
       condition,
+      pace,
       usage,
       entry: this.#entry,
       gossip: this.#gossip,

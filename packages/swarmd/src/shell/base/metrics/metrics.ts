@@ -68,7 +68,7 @@ const networkFacts: Readonly<Record<keyof NetworkFacts, readonly [string, string
 export interface NodeFacts {
   /** Absent if the node does not support overlay networks. */
   readonly networks?: NetworkFacts;
-  readonly usage?: () => UsageSummary | undefined;
+  readonly usage?: () => Promise<UsageSummary | undefined>;
   readonly swarmId: string;
   readonly nodeId: string;
   readonly isManager: boolean;
@@ -104,7 +104,7 @@ export class Metrics implements Meter {
     );
     this.#addNode();
     this.#addNetworks();
-    addUsageMetrics(this.#registry, () => this.#lookAtNode?.().usage?.());
+    addUsageMetrics(this.#registry, async () => await this.#lookAtNode?.().usage?.());
     this.#addManager();
     this.#addResilience();
     this.#addCertificates();

@@ -54,16 +54,16 @@ const ofService: readonly Definition<UsageSummary["services"][number]>[] = [
 
 export function addUsageMetrics(
   registry: Registry,
-  summarize: () => UsageSummary | undefined,
+  summarize: () => Promise<UsageSummary | undefined>,
 ): void {
   const add = (
     name: string,
     help: string,
     fill: (metric: Counter | Gauge, summary: UsageSummary) => void,
   ): void => {
-    const collect = (): void => {
+    const collect = async (): Promise<void> => {
+      const summary = await summarize();
       metric.reset();
-      const summary = summarize();
       if (summary !== undefined) fill(metric, summary);
     };
     // A metric that declares no labels would read 0 before the first sample, instead of being absent.

@@ -279,6 +279,7 @@ export class Agent {
         this.#logState(effect.task);
         if (this.#stops.noteRestart(effect.task)) queueMicrotask(() => this.describeAgain());
         this.#logs.taskChanged(effect.task);
+        this.#options.host?.taskChanged();
         this.#options.executor.networks?.taskChanged(effect.task);
         break;
       case "list-traces":

@@ -7,8 +7,9 @@ import type { HostFault } from "@swarmkit/spec/fitness";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause, settlesWithin } from "../../base/pause.ts";
+import { settlesWithin } from "../../base/pause.ts";
 import { readKernelFile } from "../executor/kernel-file.ts";
+import type { ProbePace } from "./probe-pace.ts";
 
 /** O_TMPFILE: the file has no name, so not even a crash leaves it behind. */
 const unnamedFile = 0o20000000 | constants.O_DIRECTORY | constants.O_WRONLY;
@@ -18,14 +19,14 @@ const diskErrors: readonly unknown[] = ["EROFS", "EIO", "ESTALE", "ENOTCONN"];
 /** The version in `fs/promises` takes twice the CPU time. */
 const write = promisify(writeFile);
 
-const probeIntervalMs: Millis = 5000;
 const hungMs: Millis = 10_000;
 /** A flush is rare and gets more time, because it queues behind everything that a busy host has written. */
-const probesPerFlush = 12;
+const roundsPerFlush = 12;
 const flushHungMs: Millis = 30_000;
 
 export interface DiskMonitorOptions {
   readonly clock: Clock;
+  readonly pace: ProbePace;
   readonly directories: () => readonly string[];
   readonly changed: () => void;
   readonly signal: AbortSignal;
@@ -37,17 +38,19 @@ export class DiskMonitor {
   /** Directories that have accepted a write, and so are not in a sandbox. */
   readonly #written = new Set<string>();
   #checking: Promise<void> | undefined;
-  #checks = 0;
+  #flushRound: number;
 
   constructor(options: DiskMonitorOptions) {
     this.#options = options;
+    this.#flushRound = options.pace.round + roundsPerFlush;
   }
 
   async run(): Promise<void> {
-    const { clock, signal } = this.#options;
+    const { pace, signal } = this.#options;
     while (!signal.aborted) {
       await this.check();
-      await pause(clock, probeIntervalMs, signal);
+      if (this.fault !== undefined) pace.wake();
+      await pace.next(signal);
     }
   }
 
@@ -61,9 +64,9 @@ export class DiskMonitor {
   }
 
   async #findUnwritable(): Promise<HostFault | undefined> {
-    const { clock, directories, signal } = this.#options;
-    this.#checks += 1;
-    const flush = this.fault !== undefined || this.#checks % probesPerFlush === 0;
+    const { clock, directories, pace, signal } = this.#options;
+    const flush = this.fault !== undefined || pace.round >= this.#flushRound;
+    if (flush) this.#flushRound = pace.round + roundsPerFlush;
     for (const detail of directories()) {
       // A frozen file system must not get the longer time of a flush.
       for (const limitMs of flush ? [hungMs, flushHungMs] : [hungMs]) {

@@ -85,7 +85,7 @@ test("a hung engine gets no changes and keeps no request waiting, until it recov
   const engine = createServer((socket) => socket.resume()).listen(socketPath);
   const clock = new ManualClock();
   let isHung = false;
-  const targets = [readOnlyTarget("/own", () => new Uint8Array())];
+  const targets = [readOnlyTarget("/own", async () => new Uint8Array())];
   const agent = new EngineExchanges({
     socketPath,
     targets,

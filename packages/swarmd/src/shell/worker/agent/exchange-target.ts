@@ -20,13 +20,16 @@ export interface ExchangeTarget {
 /** A read-only endpoint. `serve` maps the rest of the path to a body. */
 export function readOnlyTarget(
   prefix: string,
-  serve: (rest: string) => Uint8Array,
+  serve: (rest: string) => Promise<Uint8Array>,
 ): ExchangeTarget {
   return {
     connect({ method, path }) {
       if (method !== "GET" || !path.startsWith(prefix)) return undefined;
-      const output = Readable.from([serve(path.slice(prefix.length))]);
-      const response = Promise.resolve({ status: 200, headers: {}, output });
+      const response = serve(path.slice(prefix.length)).then((body) => ({
+        status: 200,
+        headers: {},
+        output: Readable.from([body]),
+      }));
       return { response, write: async () => {}, end: async () => {} };
     },
   };

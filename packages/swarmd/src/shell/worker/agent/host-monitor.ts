@@ -23,6 +23,7 @@ import type { Logger } from "../../base/log.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import type { Executor, ExecutorDescription } from "../executor/port.ts";
 import { DiskMonitor } from "./disk-monitor.ts";
+import type { ProbePace } from "./probe-pace.ts";
 
 const diskWaitMs: Millis = 1000;
 const codec = getCodec("NodeDescription");
@@ -35,6 +36,7 @@ export interface HostMonitorOptions {
    * resources, the managers would reject the tasks that depend on them.
    */
   readonly descriptionFile: string;
+  readonly pace: ProbePace;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -54,12 +56,13 @@ export class HostMonitor {
   #listener: (() => void) | undefined;
 
   constructor(options: HostMonitorOptions) {
-    const { clock, executor, log, stateDirectory } = options;
+    const { clock, executor, log, pace, stateDirectory } = options;
     this.#options = options;
     const changed = (): void => this.#changed();
     const directories = (): string[] => [stateDirectory, ...(executor.dataDirectories ?? [])];
     const gauge = new PressureGauge(log);
-    this.#disks = new DiskMonitor({ clock, directories, changed, signal: this.#stopping.signal });
+    const { signal } = this.#stopping;
+    this.#disks = new DiskMonitor({ clock, pace, directories, changed, signal });
     this.#description = new LastKnown(clock, () => this.#readDescription(), changed);
     this.#pressure = new LastKnown(clock, () => gauge.measure(directories()), changed);
     this.#pressure.value = [];
@@ -91,6 +94,11 @@ export class HostMonitor {
     if (engine === undefined) return description;
     const labels = { ...engine.labels, ...(pressure && { [reportedLabels.pressure]: pressure }) };
     return { ...description, engine: withHostFaults({ ...engine, labels }, this.faults) };
+  }
+
+  /** A task that starts or stops needs the disks, and changes the usage. */
+  taskChanged(): void {
+    this.#options.pace.wake();
   }
 
   /** Whether a fault keeps tasks from starting. Checks now, because a task can fail before the next periodic probe. */
@@ -133,12 +141,13 @@ export class HostMonitor {
 
   #judge(): void {
     if (this.#stopping.signal.aborted) return;
-    const { clock, executor, log } = this.#options;
+    const { clock, executor, log, pace } = this.#options;
     const described = hostFaultsOf(this.#description.value?.engine);
     const present = [this.#disks.fault ?? [], executor.faults ?? [], described].flat();
     const before = this.faults;
     this.faults = this.#holds.update(present, clock.now());
     this.#timer.arm();
+    if (this.faults.length > 0) pace.wake();
     for (const { kind } of before.filter((fault) => !this.faults.includes(fault)))
       log.info("a fault of this host has cleared", { fault: kind });
     for (const { kind, detail } of this.faults.filter((fault) => !before.includes(fault)))

@@ -3,24 +3,25 @@ import { getCodec } from "@swarmkit/proto";
 import type { GetUsageRequest, GetUsageResponse, Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import { failedReport } from "../../../core/usage/node-reports.ts";
-import { sampleSeconds } from "../../../core/usage/usage.ts";
 import { UsageRecorder, type UsageSummary } from "../../../core/usage/usage-recorder.ts";
-import type { CancelTimer, Clock } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { waitAtMost } from "../../base/pause.ts";
+import { type ProbePace, restAfterMs, roundMs } from "../agent/probe-pace.ts";
 import type { Executor } from "../executor/port.ts";
 import { readHostUsage } from "./host-usage.ts";
 
-const intervalMs: Millis = sampleSeconds * 1000;
-/** How long a request keeps costly sampling going. It spans Prometheus's default scrape interval. */
-export const watchedMs: Millis = 120_000;
+/** How long a request waits for a sample. The leader waits three times as long for the response. */
+const refreshMsMax: Millis = 1000;
 /** Older figures are withheld, so that nothing acts on them. */
-const sampleAgeMsMax: Millis = 3 * intervalMs;
+const sampleAgeMsMax: Millis = 3 * roundMs;
 
 export interface UsageSamplerOptions {
   readonly executor: Pick<Executor, "readUsage" | "dataDirectories">;
   /** The agent's tasks, including those that it resumed after a restart. */
   readonly tasks: () => readonly Task[];
   readonly stateDir: string;
+  readonly pace: ProbePace;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -28,12 +29,13 @@ export interface UsageSamplerOptions {
 export class UsageSampler {
   readonly #options: UsageSamplerOptions;
   readonly #recorder = new UsageRecorder();
-  #cancelTimer: CancelTimer | undefined;
-  #isStopped = false;
-  #startMs: Millis = 0;
+  readonly #stopping = new AbortController();
+  #sampling: Promise<void> | undefined;
+  /** The round of the last attempt to sample. */
+  #round = -1;
   #sampledMs: Millis = 0;
   #requestedMs: Millis = -Infinity;
-  /** Why tasks were not read in the last two rounds. A rate needs both. */
+  /** Why tasks were not read in the last two samples. A rate needs both. */
   #problems: readonly (string | undefined)[] = [];
 
   constructor(options: UsageSamplerOptions) {
@@ -41,24 +43,22 @@ export class UsageSampler {
   }
 
   start(): void {
-    this.#startMs = this.#options.clock.now();
-    void this.#run(0);
+    void this.#run();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#cancelTimer?.();
+    this.#stopping.abort();
   }
 
-  /** Serves the leader's exchange, given its query string. Throws if that is malformed. */
-  serve(query: string): Uint8Array {
+  /** Serves the leader's exchange, given its query string. Rejects if that is malformed. */
+  async serve(query: string): Promise<Uint8Array> {
     const request = getCodec("GetUsageRequest").decode(Buffer.from(query, "base64url"));
-    return getCodec("GetUsageResponse").encode(this.report(request));
+    return getCodec("GetUsageResponse").encode(await this.report(request));
   }
 
   /** The leader puts the node's name in front of a reason. */
-  report(request: GetUsageRequest): GetUsageResponse {
-    this.#requestedMs = this.#options.clock.now();
+  async report(request: GetUsageRequest): Promise<GetUsageResponse> {
+    await this.#refresh();
     const report = this.#recorder.report(request);
     if (report === undefined)
       return failedReport("", "has just started: try again in a few seconds");
@@ -68,8 +68,8 @@ export class UsageSampler {
     return reason === undefined ? report : { ...report, unavailable: [{ nodeId: "", reason }] };
   }
 
-  summarize(): UsageSummary | undefined {
-    this.#requestedMs = this.#options.clock.now();
+  async summarize(): Promise<UsageSummary | undefined> {
+    await this.#refresh();
     return this.#isStale ? undefined : this.#recorder.summarize();
   }
 
@@ -77,21 +77,35 @@ export class UsageSampler {
     return this.#options.clock.now() - this.#sampledMs > sampleAgeMsMax;
   }
 
-  async #run(planned: number): Promise<void> {
-    const { clock, log } = this.#options;
-    // Rounds that a stalled process has missed are skipped.
-    const round = Math.max(planned, Math.round((clock.now() - this.#startMs) / intervalMs));
-    try {
-      await this.#sample(round);
-    } catch (error) {
-      log.warn("cannot sample resource usage", { error: String(error) });
+  /** A node at rest takes a sample for the first request, so that figures are never older than a round. */
+  async #refresh(): Promise<void> {
+    const { clock, pace } = this.#options;
+    this.#requestedMs = clock.now();
+    pace.wake();
+    if (this.#round >= 0 && clock.now() - this.#sampledMs > roundMs)
+      await waitAtMost(clock, refreshMsMax, this.#sampleOnce());
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stopping;
+    while (!signal.aborted) {
+      await this.#sampleOnce();
+      await this.#options.pace.next(signal);
     }
-    if (this.#isStopped) return;
-    const next = round + 1;
-    this.#cancelTimer = clock.setTimer(
-      this.#startMs + next * intervalMs,
-      () => void this.#run(next),
-    );
+  }
+
+  /** Takes at most one sample in a round, and one at a time. */
+  async #sampleOnce(): Promise<void> {
+    const { log, pace } = this.#options;
+    if (this.#sampling === undefined && pace.round > this.#round) {
+      this.#round = pace.round;
+      this.#sampling = this.#sample(this.#round)
+        .catch((error) => log.warn("cannot sample resource usage", { error: String(error) }))
+        .finally(() => {
+          this.#sampling = undefined;
+        });
+    }
+    await this.#sampling;
   }
 
   async #sample(round: number): Promise<void> {
@@ -100,7 +114,7 @@ export class UsageSampler {
     const tasks = this.#options
       .tasks()
       .filter(({ status }) => status.state === "RUNNING" && status.container !== undefined);
-    const isWatched = clock.now() - this.#requestedMs < watchedMs;
+    const isWatched = clock.now() - this.#requestedMs < restAfterMs;
     const readings = await executor.readUsage?.(tasks, isWatched);
     this.#recorder.record(round, { ...host, tasks, counters: readings?.counters ?? new Map() });
     this.#problems = [readings?.problem, this.#problems[0]];
