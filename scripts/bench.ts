@@ -28,6 +28,7 @@ import { measureGrowth } from "./bench/growth.ts";
 import { measureIdleCpu } from "./bench/idle-cpu.ts";
 import { measureIdleCron } from "./bench/idle-cron.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
+import { measureNewWorker } from "./bench/idle-new-worker.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureImagePush } from "./bench/image-push.ts";
 import { measureKilledDeployments } from "./bench/killed-deployments.ts";
@@ -112,6 +113,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "mass-join": measureMassJoin,
   nat: measureNat,
   networks: measureNetworks,
+  "new-worker": measureNewWorker,
   "log-search": measureLogSearch,
   operations: measureOperations,
   "port-forward": measurePortForward,

@@ -1,11 +1,11 @@
-// Compares the CPU time of an idle worker's host under swarmd and under Docker's swarm mode. All swarms run at the same
-// time, so that the machine's load affects them alike.
+// Compares the CPU time of an idle manager's and worker's hosts under swarmd and under Docker's swarm mode. All swarms
+// run at the same time, so that the machine's load affects them alike.
 import { setTimeout as pause } from "node:timers/promises";
 import { skip } from "../lib/base/skip.ts";
 import { isOnPath } from "../lib/debian/debian-packages.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../lib/images/test-image.ts";
-import type { Cluster } from "./everyday/cluster.ts";
+import { type Cluster, roles } from "./everyday/cluster.ts";
 import { type Memory, memoryKinds, readMemory, watchCpu } from "./everyday/footprint.ts";
 import { Operations } from "./everyday/operations.ts";
 import { startSwarm } from "./everyday/swarm-cluster.ts";
@@ -14,7 +14,7 @@ import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
 const tasksPerWorker = 10;
-/** The checks that follow a change continue for up to two minutes. */
+/** A node is at rest two minutes after its last change. */
 const settleMs = 120_000;
 const roundMs = 300_000;
 /** A node probes its path to another node more often if that node has tasks. */
@@ -22,6 +22,11 @@ const swarms = [
   { name: "one worker", workers: 1 },
   { name: "two workers", workers: 2 },
 ] as const;
+
+interface Samples {
+  readonly cpu: readonly number[];
+  readonly memory: readonly Memory[];
+}
 
 export async function measureIdleCpu(
   { signal }: Place,
@@ -48,24 +53,19 @@ export async function measureIdleCpu(
         peer: await start("Docker", workers),
       });
     await pause(settleMs, undefined, { signal });
-    const figures = pairs.map(async ({ name, own, peer }) => {
-      const [ours, theirs] = await Promise.all([
-        sample(own, rounds, signal),
-        sample(peer, rounds, signal),
-      ]);
-      return [
-        ...compare(`${name}: idle CPU`, "%", ours.cpu, theirs.cpu),
-        ...memoryKinds.flatMap((kind) => {
-          const select = (samples: readonly Memory[]) => samples.map((memory) => memory[kind]);
-          return compare(
-            `${name}: ${kind} memory`,
-            "MiB",
-            select(ours.memory),
-            select(theirs.memory),
-          );
-        }),
-      ];
-    });
+    const figures = pairs.flatMap(({ name, own, peer }) =>
+      roles.map(async (role) => {
+        const [ours, theirs] = await Promise.all([
+          sample(() => own.listProcesses(role), rounds, signal),
+          sample(() => peer.listProcesses(role), rounds, signal),
+        ]);
+        const memory = memoryKinds.flatMap((kind) => {
+          const select = ({ memory }: Samples) => memory.map((it) => it[kind]);
+          return compare(`${name}: ${role}'s ${kind} memory`, "MiB", select(ours), select(theirs));
+        });
+        return [...compare(`${name}: ${role}'s idle CPU`, "%", ours.cpu, theirs.cpu), ...memory];
+      }),
+    );
     return (await Promise.all(figures)).flat();
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.destroy()));
@@ -73,11 +73,10 @@ export async function measureIdleCpu(
 }
 
 async function sample(
-  cluster: Cluster,
+  list: () => readonly string[],
   rounds: number,
   signal: AbortSignal,
-): Promise<{ readonly cpu: readonly number[]; readonly memory: readonly Memory[] }> {
-  const list = (): readonly string[] => cluster.listProcesses("worker");
+): Promise<Samples> {
   const cpu: number[] = [];
   const memory: Memory[] = [];
   while (cpu.length < rounds) {

@@ -1,4 +1,5 @@
 // Kills and restarts a manager with a large store. Measures the time until it serves requests, and memory per task.
+import { setTimeout as pause } from "node:timers/promises";
 import { say, waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
 import { readMemory } from "./everyday/footprint.ts";
@@ -9,6 +10,8 @@ import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
 const serveTimeoutMs = 120_000;
+/** A manager returns its freed memory once it has been quiet for ten seconds. */
+const restMs = 25_000;
 const bytesPerMib = 1024 ** 2;
 
 interface Memory {
@@ -32,7 +35,13 @@ export async function measureRestart(place: Place, rounds: number): Promise<read
       memories.push(await measureMemory(world.swarm.manager));
       say(`restart: round ${round}: serving after ${elapsedMs.toFixed(0)} ms`);
     }
-    return toFigures({ empty, before, times, memories });
+    await pause(restMs, undefined, { signal: place.signal });
+    const rested = readMemory([String(world.swarm.manager.process?.pid)]).private;
+    const name = `private memory ${restMs / 1000} s after the last restart`;
+    return [
+      ...toFigures({ empty, before, times, memories }),
+      { name, unit: "MiB", summary: summarize([rested]) },
+    ];
   });
 }
 

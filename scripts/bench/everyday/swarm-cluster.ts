@@ -21,6 +21,7 @@ export async function startSwarm(
   network: Network,
   signal: AbortSignal,
   tag: string = `e${program[0]}${network[0]}`.toLowerCase(),
+  workerCacheDir?: string,
 ): Promise<Cluster> {
   const isDocker = program === "Docker";
   const hosts = isDocker
@@ -34,7 +35,7 @@ export async function startSwarm(
     if (isDocker) {
       const worker = await hosts.startEngine(name);
       await worker.joinSwarm(`${manager.address}:2377`, await manager.joinToken("worker"));
-    } else await hosts.local.startWorker(name);
+    } else await hosts.local.startWorker(name, undefined, workerCacheDir);
     const areReady = async (): Promise<boolean> =>
       (await control.countReadyNodes()) === listRunningHosts(hosts).length;
     await until(`the nodes of ${program} to be READY`, signal, areReady);

@@ -126,12 +126,13 @@ export class LocalSwarm {
     return node;
   }
 
-  /** Starts a worker without waiting for it to join. */
-  async startWorker(name: string, join?: readonly string[]): Promise<LocalNode> {
+  /** Starts a worker without waiting for it to join. `cacheDir` replaces the compile cache that nodes share. */
+  async startWorker(name: string, join?: readonly string[], cacheDir?: string): Promise<LocalNode> {
     const place = this.#options.place;
     const listen = place === undefined ? ["--listen-remote-api", "127.0.0.1:0"] : [];
     const flags = [...listen, ...(join ?? (await this.joinFlags("worker")))];
     const node = this.addNode(name, flags, await place?.(name));
+    if (cacheDir !== undefined) node.compiledDir = cacheDir;
     node.start();
     return node;
   }
