@@ -41,6 +41,7 @@ const below = [
 ];
 
 const commonFeatures = ["backups", "control", "notify", "users"].map((name) => `${core}/${name}`);
+const planning = ["control", "orchestrator", "plan"].map((name) => `${core}/${name}`);
 
 function component(name: string, ...more: readonly string[]): Layer {
   return {
@@ -128,10 +129,7 @@ export const layers: readonly Layer[] = [
   component("floating-ip", "@swarmkit/proto"),
   // Checks the placement rules of the tasks that a returning node keeps.
   component("dispatcher", `${core}/floating-ip`, `${core}/log-search`, `${core}/scheduler`),
-  component("endpoints"),
-  component("engine-exchange"),
-  component("events"),
-  component("gateway"),
+  ...["endpoints", "engine-exchange", "events", "gateway"].map((name) => component(name)),
   component("gossip", "@swarmkit/proto"),
   component("log-broker"),
   component("network", `${core}/gossip`, "@swarmkit/proto"),
@@ -176,7 +174,8 @@ export const layers: readonly Layer[] = [
     `${core}/scheduler`,
   ),
   // Removes nodes as the Control API does, and predicts drains.
-  component("node-groups", `${core}/control`, `${core}/orchestrator`, `${core}/plan`),
+  component("node-groups", ...planning),
+  component("pull-ahead", ...planning, `${core}/container`),
   // These collect what each feature does when the store goes back in time, and when a person leaves.
   component("restore", ...commonFeatures, `${core}/node-groups`, `${core}/orchestrator`),
   component("offboarding", ...commonFeatures, `${core}/access`),

@@ -33,7 +33,7 @@ const forDeployers = [
     FindBlobs MaskOutput PauseUpdate PlanChanges PromoteUpdate PushBlob Rebalance RemoveConfig RemoveImage RemoveNetwork
     RemoveResource RemoveSecret RemoveService RemoveTask ResolveImage RestoreService ResumeUpdate RunBackup RunJob
     ApplyChanges DebugTask EndOneOff RenewOneOff RunOneOff VerifyBackup CheckVariables RevealProject SaveProjectFiles UpdateVariables
-    StageService UpdateConfig UpdateResource UpdateSecret UpdateService`),
+    AnnounceChanges StageService UpdateConfig UpdateResource UpdateSecret UpdateService`),
 ];
 const forAdmins = [
   ...forDeployers,

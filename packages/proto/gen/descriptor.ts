@@ -391,6 +391,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 labels string map
 4 indices IndexEntry repeated`,
+  AnnounceChangesRequest: `swarmkit.extension.v1.AnnounceChangesRequest
+1 stack string
+2 changes PlannedChange repeated`,
+  AnnounceChangesResponse: `swarmkit.extension.v1.AnnounceChangesResponse`,
   AnnounceShutdownRequest: `swarmkit.extension.v1.AnnounceShutdownRequest
 1 reason string`,
   AnnounceShutdownResponse: `swarmkit.extension.v1.AnnounceShutdownResponse

@@ -98,7 +98,7 @@ export interface Services {
     readonly ReplicateBlobs: Method<"ReplicateBlobsRequest", "ReplicateBlobsResponse", false, false>;
     /**
      * Downloads a blob. Returns NOT_FOUND if this manager lacks it, and PERMISSION_DENIED to a worker that has no task
-     * with the image.
+     * with the image, unless this manager is the leader and has asked the worker to pull it.
      */
     readonly FetchBlob: Method<"FetchBlobRequest", "BlobData", false, true>;
   };
@@ -247,6 +247,12 @@ export interface Services {
      * UNIMPLEMENTED if a manager could start a service beside the one whose data it takes over.
      */
     readonly ApplyChanges: Method<"ApplyChangesRequest", "ApplyChangesResponse", false, false>;
+    /**
+     * Names the services that a running deployment will write later, so that nodes can pull their images meanwhile. Each
+     * change is authorized like its own RPC, and an invalid one is ignored. Nothing is stored. The announcement replaces
+     * the stack's previous one, and ends with the deployment or a leader change.
+     */
+    readonly AnnounceChanges: Method<"AnnounceChangesRequest", "AnnounceChangesResponse", false, false>;
   };
   /** A client API. Each manager answers from its own state, without waiting for a leader. */
   readonly Discovery: {
@@ -806,6 +812,7 @@ export interface Rpcs {
   readonly ListVolumes: Services["Control"]["ListVolumes"];
   readonly RemoveVolume: Services["Control"]["RemoveVolume"];
   readonly ApplyChanges: Services["Deployments"]["ApplyChanges"];
+  readonly AnnounceChanges: Services["Deployments"]["AnnounceChanges"];
   readonly ListManagers: Services["Discovery"]["ListManagers"];
   readonly ListRootCertificates: Services["Discovery"]["ListRootCertificates"];
   readonly Session: Services["Dispatcher"]["Session"];
@@ -1815,6 +1822,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Deployments/ApplyChanges",
       request: "ApplyChangesRequest",
       response: "ApplyChangesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    AnnounceChanges: {
+      path: "/swarmkit.extension.v1.Deployments/AnnounceChanges",
+      request: "AnnounceChangesRequest",
+      response: "AnnounceChangesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -540,6 +540,16 @@ export interface Annotations extends Message {
   readonly indices: readonly IndexEntry[];
 }
 
+/** The later stages of a deployment. */
+export interface AnnounceChangesRequest extends Message {
+  readonly stack: string;
+  /** At most 100, in order. Each creates or updates a service. */
+  readonly changes: readonly PlannedChange[];
+}
+
+/** Empty, because an announcement promises nothing. */
+export interface AnnounceChangesResponse extends Message {}
+
 /** The caller's certificate identifies the node. */
 export interface AnnounceShutdownRequest extends Message {
   /**
@@ -6002,6 +6012,8 @@ export interface MessageTypes {
   readonly AddUserRequest: AddUserRequest;
   readonly AdmissionFields: AdmissionFields;
   readonly Annotations: Annotations;
+  readonly AnnounceChangesRequest: AnnounceChangesRequest;
+  readonly AnnounceChangesResponse: AnnounceChangesResponse;
   readonly AnnounceShutdownRequest: AnnounceShutdownRequest;
   readonly AnnounceShutdownResponse: AnnounceShutdownResponse;
   readonly Any: Any;

@@ -9,7 +9,7 @@ import { listImageUses, type StackRecords } from "./users.ts";
 export function matchNeededImages(
   services: readonly Service[],
   records: StackRecords,
-  tasks: readonly Task[] = [],
+  tasks: readonly Pick<Task, "spec">[] = [],
 ): (names: readonly string[]) => boolean {
   const images = new Set([
     ...services.flatMap(({ spec }) => listImages(spec.task)),

@@ -24,6 +24,7 @@ export const builtInFeatures = [
   "gateway",
   "one-offs",
   "pods",
+  "pull-ahead",
   "pushed-images",
   "readiness",
 ] as const;

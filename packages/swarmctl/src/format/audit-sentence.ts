@@ -6,6 +6,7 @@ import type { AuditEntry } from "@swarmkit/proto/types";
 const phrases: ReadonlyMap<string, string> = new Map(
   Object.entries({
     AddUserKey: "add a key for user %",
+    AnnounceChanges: "prepare the deployment of %",
     ApplyChanges: "deploy %",
     AttachContainer: "attach a container to network %",
     CallEngine: "call a node's engine",

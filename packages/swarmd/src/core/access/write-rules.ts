@@ -202,7 +202,7 @@ export const writeRules: RpcRules = {
       check: (request, scope) => checkFileRemoval("config", request.configId, request, scope),
     },
   },
-  // These three handlers authorize each change against the state that the earlier ones leave.
+  // These four handlers authorize each change against the state that the earlier ones leave.
   ApplyChanges: {
     deployer: {
       check: ({ deployment }, scope) => (deployment ? checkOwnStack(deployment.stack, scope) : []),
@@ -210,6 +210,7 @@ export const writeRules: RpcRules = {
       show: (response) => ({ ...response, services: response.services.map(hideServiceAuth) }),
     },
   },
+  AnnounceChanges: { deployer: { check: ({ stack }, scope) => checkOwnStack(stack, scope) } },
   CheckChanges: { deployer: { prepare: restoreAuth } },
   PlanChanges: { deployer: { show: showPlan } },
 

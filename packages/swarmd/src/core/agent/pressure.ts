@@ -17,6 +17,9 @@ const limits: Readonly<Record<Pressure, { readonly share: number; readonly amoun
 /** Each change is a write to the store, so a condition clears only well above its limit. */
 const recoveryFactor = 1.5;
 
+/** Optional downloads stop well before a condition would begin, or would last. */
+const reserveFactor = 2;
+
 /** The result of statfs. */
 export type FileSystemSize = Readonly<
   Record<"type" | "bsize" | "blocks" | "bavail" | "files" | "ffree", number>
@@ -43,15 +46,24 @@ export function findUsedShare(size: FileSystemSize): number {
   return Math.max(...supplies.map(({ available, total }) => total && 1 - available / total));
 }
 
+/** Whether a file system can take the bytes and stay clear of pressure. */
+export function hasRoomToSpare(size: FileSystemSize, bytes: number): boolean {
+  const { disk, inodes } = toSupplies(size);
+  const left = { ...disk, available: disk.available - bytes };
+  return !isShort("disk", left, reserveFactor) && !isShort("inodes", inodes, reserveFactor);
+}
+
 export function findPressures(
   supplies: Readonly<Record<Pressure, readonly Supply[]>>,
   before: readonly Pressure[],
 ): readonly Pressure[] {
   return pressures.filter((pressure) => {
-    const { share, amount } = limits[pressure];
     const factor = before.includes(pressure) ? recoveryFactor : 1;
-    return supplies[pressure].some(
-      ({ available, total }) => available < factor * Math.min(share * total, amount),
-    );
+    return supplies[pressure].some((supply) => isShort(pressure, supply, factor));
   });
+}
+
+function isShort(pressure: Pressure, { available, total }: Supply, factor: number): boolean {
+  const { share, amount } = limits[pressure];
+  return available < factor * Math.min(share * total, amount);
 }

@@ -49,6 +49,7 @@ const typesByVerb: Readonly<Record<Action["verb"], AuditType>> = {
 const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   // Each of its changes is listed as a request of its own.
   ["ApplyChanges", undefined],
+  ["AnnounceChanges", undefined],
   ["CheckChanges", undefined],
   ["CheckVariables", undefined],
   ["PlanChanges", undefined],

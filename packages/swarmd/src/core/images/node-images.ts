@@ -1,5 +1,5 @@
 // The leader's part of image collection: approves the images that a node proposes to remove.
-import type { JudgeImagesRequest, PulledImage } from "@swarmkit/proto/types";
+import type { JudgeImagesRequest, PulledImage, TaskSpec } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import {
   findPushedDigest,
@@ -22,9 +22,11 @@ export interface UnneededImage {
   readonly blobs: readonly string[];
 }
 
+/** `announced` are the specs that deployments are about to write. */
 export function findUnneededImages(
   { images }: JudgeImagesRequest,
   view: ReadView,
+  announced: readonly TaskSpec[] = [],
 ): Outcome<readonly UnneededImage[]> {
   if (
     images.length > pulledImagesMax ||
@@ -36,7 +38,11 @@ export function findUnneededImages(
   const cluster = findCluster(view);
   if (cluster === undefined || readPolicy(keepImagesPolicy, cluster.spec)) return succeed([]);
   const records = listRecords(view, stackRecords);
-  const isOfService = matchNeededImages(view.find("service", { by: "all" }), records);
+  const isOfService = matchNeededImages(
+    view.find("service", { by: "all" }),
+    records,
+    announced.map((spec) => ({ spec })),
+  );
   const rest = images.filter(({ id, names }) => !isOfService([id, ...names]));
   // A node with a full disk proposes the same images repeatedly, so avoid the scan of all tasks.
   if (rest.length === 0) return succeed([]);

@@ -184,16 +184,18 @@ export function listBlobs(view: ReadView): ReadonlyMap<string, number> {
   return new Map(blobs.map(({ digest, size }) => [digest, size]));
 }
 
-/** A worker may read only the images of its own tasks. */
+/** A worker may read only the images of its own tasks, and the one that the leader has asked it to pull ahead. */
 export function mayWorkerRead(
   view: ReadView,
   nodeId: string,
   imageDigest: string,
   digest: string,
+  pulledAhead = "",
 ): boolean {
   const record = findRecord(view, imageRecords, imageDigest);
   if (record === undefined || !parseBlobs(record).some((blob) => blob.digest === digest))
     return false;
+  if (findPushedDigest(pulledAhead) === imageDigest) return true;
   return view
     .find("task", { by: "node", nodeId })
     .some(

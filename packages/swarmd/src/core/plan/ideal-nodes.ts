@@ -17,12 +17,17 @@ const stepTasksMax = 2000;
 export class IdealNodes implements Component {
   readonly name = "ideal-nodes";
   readonly #steps = new DeadlineQueue();
+  readonly #finishesJobs: boolean;
+
+  constructor(finishesJobs: boolean) {
+    this.#finishesJobs = finishesJobs;
+  }
 
   start(store: Batch, now: Millis, term?: Term): void {
     for (const task of listInherited(store, term)) {
       // Nobody knows how long a job that is already running will take.
       const isRunningJob = task.desiredState === "COMPLETE" && task.status.state === "RUNNING";
-      if (!isRunningJob) this.#schedule(task, now);
+      if (!isRunningJob || this.#finishesJobs) this.#schedule(task, now);
     }
   }
 

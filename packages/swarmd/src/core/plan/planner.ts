@@ -26,7 +26,7 @@ import { type Component, listInherited } from "../store/component.ts";
 import type { MemoryStore, StoreFork } from "../store/memory-store.ts";
 import type { SteadyServices } from "../store/steady-services.ts";
 import type { TaskSummary } from "../store/task-totals.ts";
-import type { Batch, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
+import type { Batch, Commit, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
 import { findSteadyServices } from "./find-steady.ts";
 import { IdealNodes } from "./ideal-nodes.ts";
 import { type TaskChange, TaskChanges } from "./task-changes.ts";
@@ -42,6 +42,10 @@ export interface PlannerOptions {
   readonly now: Millis;
   /** The services whose waiting tasks are listed even if they wait already. */
   readonly serviceIds: readonly string[];
+  /** Assumes that the jobs that are already running will complete. */
+  readonly finishesJobs?: boolean;
+  /** Receives each commit of the plan. */
+  readonly observe?: (commit: Commit) => void;
 }
 
 export class Planner {
@@ -50,6 +54,7 @@ export class Planner {
   readonly #components: readonly Component[];
   readonly #changes: TaskChanges;
   readonly #summary: TaskSummary | undefined;
+  readonly #observe: PlannerOptions["observe"];
   #steady: SteadyServices | undefined;
   #queue: Proposal[] = [];
   #nextIndex: number;
@@ -58,7 +63,9 @@ export class Planner {
   /** The services that the requests change. Undefined once one changes a node, which concerns them all. */
   #subjectIds: Set<string> | undefined;
 
-  constructor({ nextIndex, store, summary }: StoreFork, { ids, now, serviceIds }: PlannerOptions) {
+  constructor({ nextIndex, store, summary }: StoreFork, options: PlannerOptions) {
+    const { finishesJobs = false, ids, now, serviceIds } = options;
+    this.#observe = options.observe;
     this.#store = store;
     this.#summary = summary;
     this.#before = store.view();
@@ -66,7 +73,7 @@ export class Planner {
     // The time of day stands still, so that no cron job becomes due.
     this.#components = [
       ...createTaskComponents({ ids, wallNow: () => now, isPlan: true }),
-      new IdealNodes(),
+      new IdealNodes(finishesJobs),
     ];
     this.#subjectIds = new Set(serviceIds);
     this.#nextIndex = nextIndex;
@@ -177,6 +184,7 @@ export class Planner {
       for (const proposal of proposals) {
         const commit = this.#store.commit(proposal);
         this.#changes.observe(commit, this.#store.view());
+        this.#observe?.(commit);
         this.#changedAt = this.#now;
         for (const component of this.#components) {
           this.#batch((store) => component.handle(commit, store, this.#now));

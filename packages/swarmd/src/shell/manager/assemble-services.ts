@@ -27,8 +27,8 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   const view = () => store.view();
   const counter = new TaskCounter();
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
-  const { images } = leaderServices;
-  const blobs = new BlobApi({ ...parts.blobs, view });
+  const { images, pullAhead } = leaderServices;
+  const blobs = new BlobApi({ ...parts.blobs, view, pullAhead });
   const { awaitProtection, exchanges, inspectPaths, inspectPorts, requestReports } = leaderServices;
   const control = new ControlApi({
     store,

@@ -20,6 +20,7 @@ import { Journal } from "../worker/agent/journal.ts";
 import type { LeaseRunner } from "../worker/agent/lease-runner.ts";
 import type { ProbePace } from "../worker/agent/probe-pace.ts";
 import { projectTarget } from "../worker/agent/project-target.ts";
+import { pullAheadTarget } from "../worker/agent/pull-ahead-target.ts";
 import { pullTarget } from "../worker/agent/pull-target.ts";
 import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
@@ -142,6 +143,7 @@ async function listTargets(
   return [
     readOnlyTarget(usagePathPrefix, (query) => usage.serve(query)),
     pullTarget((taskName) => executor.findPull?.(taskName)),
+    ...(executor.pullAhead ? [pullAheadTarget(executor.pullAhead.bind(executor))] : []),
     ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),
     ...(projects ? [projectTarget(projects)] : []),
   ];

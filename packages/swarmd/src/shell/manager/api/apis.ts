@@ -10,6 +10,7 @@ import type { RepositoryApi } from "../backups/repository-api.ts";
 import type { DnsProviders } from "../gateway/dns-providers.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
+import type { PullAheadApi } from "../images/pull-ahead-api.ts";
 import type { NodeGroupApi } from "../node-groups/node-group-api.ts";
 import type { NotifyApi } from "../notify/notify-api.ts";
 import type { BlobApi } from "./blob-api.ts";
@@ -69,6 +70,7 @@ export interface Apis {
   readonly notify: NotifyApi;
   readonly plans: PlanApi;
   readonly problems: ProblemApi;
+  readonly pullAhead: PullAheadApi;
   readonly repository: RepositoryApi;
   readonly usage: UsageApi;
   readonly users: UserApi;

@@ -25,6 +25,7 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import type { BlobFiles } from "../images/blob-files.ts";
 import type { BlobKeeper } from "../images/blob-keeper.ts";
 import type { BlobPeers } from "../images/blob-peers.ts";
+import type { PullAheadApi } from "../images/pull-ahead-api.ts";
 
 /** An upload blocks others of the same blob, and a client behind ssh can vanish without closing its connection. */
 const stallMs = 60_000;
@@ -37,6 +38,7 @@ export interface BlobApiOptions {
   readonly keeper: BlobKeeper;
   readonly peers: Pick<BlobPeers, "findLacking" | "replicate">;
   readonly view: () => ReadView;
+  readonly pullAhead?: Pick<PullAheadApi, "findImage" | "listAnnounced">;
 }
 
 export class BlobApi {
@@ -73,8 +75,8 @@ export class BlobApi {
 
   /** A restored swarm can have the record of an image without its blobs. A node's copy is then the last one. */
   async judgeImages(request: JudgeImagesRequest): Promise<JudgeImagesResponse> {
-    const { files, view } = this.#options;
-    const unneeded = findUnneededImages(request, view());
+    const { files, pullAhead, view } = this.#options;
+    const unneeded = findUnneededImages(request, view(), pullAhead?.listAnnounced());
     if (!unneeded.ok) throw new RefusalError(unneeded.code, unneeded.message);
     const absent = new Set<string>();
     for (const digest of new Set(unneeded.value.flatMap(({ blobs }) => blobs)))
@@ -120,9 +122,10 @@ export class BlobApi {
     { digest, imageDigest, offset }: FetchBlobRequest,
     caller: Caller,
   ): AsyncGenerator<BlobData, void, undefined> {
-    const { files, keeper, view } = this.#options;
+    const { files, keeper, pullAhead, view } = this.#options;
     const isManager = caller.role === "swarm-manager";
-    if (!isManager && !mayWorkerRead(view(), caller.nodeId, imageDigest, digest)) {
+    const pulledAhead = pullAhead?.findImage(caller.nodeId);
+    if (!isManager && !mayWorkerRead(view(), caller.nodeId, imageDigest, digest, pulledAhead)) {
       throw new RefusalError("permission-denied", "the node has no task with this image");
     }
     const end = this.#beginTransfer();

@@ -76,7 +76,6 @@ import {
 import { applyChanges } from "../../../core/deployments/apply-changes.ts";
 import { announceShutdown } from "../../../core/dispatcher/announce-shutdown.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
-import { removeImage } from "../../../core/images/pushed-images.ts";
 import { reportCopies } from "../../../core/local-data/copy-reports.ts";
 import { serveLocalData } from "../../../core/local-data/requests.ts";
 import { authorOf } from "../../../core/model/author.ts";
@@ -106,6 +105,7 @@ import {
 import { unwrap } from "../../base/refusal-error.ts";
 import { backupRpcs } from "./backup-rpcs.ts";
 import { gzip } from "./gzip.ts";
+import { imageRpcs } from "./image-rpcs.ts";
 import { projectRpcs } from "./project-rpcs.ts";
 import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
 
@@ -205,6 +205,9 @@ export const rpcTable: RpcTable = {
   PlanChanges: onLeader("update", "service", ({ plans }, request, { caller, signal }) =>
     plans.plan(request, signal, caller.principal).then(unwrap),
   ),
+  AnnounceChanges: onLeader("update", "service", ({ control, pullAhead }, request, { caller }) =>
+    pullAhead.announce(request, control, caller.principal).then(unwrap),
+  ),
 
   ...projectRpcs,
 
@@ -265,22 +268,7 @@ export const rpcTable: RpcTable = {
   UpdateResource: inTransaction("update", "record", updateResource),
   RemoveResource: inTransaction("delete", "record", removeResource),
 
-  // Images.
-  ResolveImage: onAnyManager("reveal", "registry", ({ images }, request, { caller, signal }) =>
-    images.resolve(request, signal, caller.principal),
-  ),
-  CheckImages: onLeader("read", "registry", ({ imageChecks }, request, { caller, signal }) =>
-    imageChecks.check(request, signal, caller.principal),
-  ),
-  FindBlobs: onAnyManager("read", "image", ({ blobs }, request) => blobs.find(request)),
-  FindMissingImages: onAnyManager("read", "image", ({ blobs }) => blobs.findMissingImages()),
-  PushBlob: onAnyManager("create", "image", ({ blobs }, requests) => blobs.push(requests)),
-  CommitImage: onLeader("create", "image", async function* ({ commitImage }, request, call) {
-    yield await commitImage(request, call);
-  }),
-  RemoveImage: inTransaction("delete", "image", (request, tx, { principal }) =>
-    removeImage(tx, request, principal),
-  ),
+  ...imageRpcs,
 
   // Local data.
   MoveTask: inTransaction("update", "volume", serveLocalData("MoveTask")),

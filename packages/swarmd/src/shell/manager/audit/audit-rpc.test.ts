@@ -77,6 +77,7 @@ const allRpcs = Object.keys(rpcTable) as readonly TableRpc[];
 
 test("every RPC that changes or reveals something is recorded, unless it is listed here", async () => {
   const unlisted: Partial<Record<TableRpc, string>> = {
+    AnnounceChanges: "a hint, which the changes follow",
     ApplyChanges: "its changes are listed",
     CheckChanges: "a dry run",
     CheckVariables: "a dry run",

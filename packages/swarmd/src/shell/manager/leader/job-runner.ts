@@ -37,6 +37,11 @@ export class JobRunner<Job, Result> {
     this.#run(this.#jobs.handle(commit, this.#clock.now()));
   }
 
+  /** Call this after changing the planner from outside, which may have moved its deadline. */
+  wake(): void {
+    this.#timer.arm();
+  }
+
   stop(): void {
     this.#timer.cancel();
     this.#jobs.stop();

@@ -52,6 +52,7 @@ import { RepositoryApi } from "../backups/repository-api.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { DnsProviders } from "../gateway/dns-providers.ts";
+import { PullAheadApi } from "../images/pull-ahead-api.ts";
 import { awaitProtection, type KeepingNode } from "../local-data/await-protection.ts";
 import { CopyService } from "../local-data/copy-service.ts";
 import { inspectPorts } from "../local-data/inspect-ports.ts";
@@ -105,6 +106,7 @@ export class LeaderServices implements LeaderService {
   readonly repository: RepositoryApi;
   readonly images: ImageApi;
   readonly imageChecks: ImageCheckApi;
+  readonly pullAhead: PullAheadApi;
   readonly notify: NotifyApi;
   readonly problems: ProblemApi;
   readonly nodeGroups: NodeGroupApi;
@@ -155,6 +157,7 @@ export class LeaderServices implements LeaderService {
     this.images = options.images;
     this.imageChecks = new ImageCheckApi({ ...options, now: () => clock.now(), wallNow: Date.now });
     this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
+    this.pullAhead = new PullAheadApi({ ...options, callNode: callOverExchange });
     const hostname = (): string =>
       store.view().get("node", nodeId)?.description?.hostname ?? nodeId;
     this.dnsProviders = new DnsProviders({ clock, directory: options.providerDirectory, hostname });
@@ -188,6 +191,7 @@ export class LeaderServices implements LeaderService {
       wallNow: Date.now,
     };
     return [
+      this.pullAhead,
       new JobRunner(
         options,
         () => new NodeGroupPlanner(groupOptions),

@@ -1,6 +1,9 @@
 import { Readable } from "node:stream";
 import type { EngineRequestHead } from "@swarmkit/proto/types";
+import { messageOf } from "../../base/message-of.ts";
 import type { EngineResponse } from "./engine-connection.ts";
+
+const bodyBytesMax = 64 * 1024;
 
 /** One request in progress. */
 export interface TargetConnection {
@@ -32,5 +35,39 @@ export function readOnlyTarget(
       }));
       return { response, write: async () => {}, end: async () => {} };
     },
+  };
+}
+
+interface JsonReply {
+  /** 200 by default. */
+  readonly status?: number;
+  readonly value?: unknown;
+}
+
+/** Calls `run` with the request's whole body. If it rejects, the response has the status 500. */
+export function serveJson(
+  signal: AbortSignal,
+  run: (body: string) => Promise<JsonReply>,
+): TargetConnection {
+  const received = Promise.withResolvers<string>();
+  let body = Buffer.alloc(0);
+  const reply = ({ status = 200, value }: JsonReply): Awaited<TargetConnection["response"]> => ({
+    status,
+    headers: {},
+    output: Readable.from([Buffer.from(JSON.stringify(value ?? {}))]),
+  });
+  signal.addEventListener("abort", () => received.reject(signal.reason), { once: true });
+  return {
+    response: received.promise
+      .then(run)
+      .then(reply, (error: unknown) =>
+        reply({ status: 500, value: { message: messageOf(error) } }),
+      ),
+    async write(data) {
+      if (body.length + data.length > bodyBytesMax)
+        received.reject(new Error("the request is too large"));
+      else body = Buffer.concat([body, data]);
+    },
+    end: async () => received.resolve(body.toString()),
   };
 }

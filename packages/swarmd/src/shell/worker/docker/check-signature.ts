@@ -9,7 +9,7 @@ import { isSignedBy, type VerifiedSignature } from "../../base/image-signature.t
  * still notices an image that a manager without this feature has put in place of the signed one.
  */
 export function findUnsigned(
-  { image, labels }: ContainerSpec,
+  { image, labels }: Pick<ContainerSpec, "image" | "labels">,
   ownKeys: readonly string[],
 ): string | undefined {
   const label = readLabel(labels, otherMarkers.signatures);

@@ -1,3 +1,4 @@
+import { statfs } from "node:fs/promises";
 import { hostname, totalmem } from "node:os";
 import { join } from "node:path";
 import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
@@ -7,6 +8,8 @@ import type { HostFault } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { Permission } from "@swarmkit/spec/policies";
 import type { ContainerInfo, NetworkInspectInfo, PluginInfo } from "dockerode";
+import type { FileSystemSize } from "../../../core/agent/pressure.ts";
+import type { PullOutcome, PullRequest } from "../../../core/model/pull-request.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Revision, RevisionCache } from "../../base/revision-cache.ts";
@@ -66,6 +69,7 @@ import { LocalNetworks } from "./local-networks.ts";
 import { LogRetention } from "./log-retention.ts";
 import { reconnect } from "./lost-endpoints.ts";
 import { toDescription, withFeatures } from "./node-description.ts";
+import { pullAhead } from "./pull-ahead.ts";
 import { ReservedNames } from "./reserved-names.ts";
 import { stopComposeTwin } from "./rival-containers.ts";
 import { SharedEngine } from "./shared-engine.ts";
@@ -195,6 +199,21 @@ export class DockerExecutor implements Executor {
 
   findPull(taskName: string): PullProgress | undefined {
     return this.#images.findPull(taskName);
+  }
+
+  pullAhead(request: PullRequest, signal: AbortSignal): Promise<PullOutcome> {
+    const [clock, log, images, signatureKeys] = [
+      this.#clock,
+      this.#log,
+      this.#images,
+      this.#signatureKeys,
+    ];
+    const measureDisk = (): Promise<FileSystemSize> => this.#measureImageDisk();
+    return pullAhead(request, { clock, images, log, measureDisk, signatureKeys }, signal);
+  }
+
+  async #measureImageDisk(): Promise<FileSystemSize> {
+    return await statfs(this.#layerDirectory ?? (await this.#engine.setup()).DockerRootDir);
   }
 
   get faults(): readonly HostFault[] {
@@ -333,8 +352,8 @@ export class DockerExecutor implements Executor {
     const [clock, engine, log] = [this.#clock, this.#engine, this.#log];
     const ledger = await ImageLedger.open({ path: ledgerPath, clock, log });
     this.#images.ledger = ledger;
-    const layerDirectory = (): string | undefined => this.#layerDirectory;
-    const collector = new ImageCollector({ clock, engine, judge, layerDirectory, ledger, log });
+    const measureDisk = (): Promise<FileSystemSize> => this.#measureImageDisk();
+    const collector = new ImageCollector({ clock, engine, judge, ledger, log, measureDisk });
     void collector.run(this.#closing.signal);
   }
 

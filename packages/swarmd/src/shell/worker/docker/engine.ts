@@ -14,7 +14,7 @@ import { createAgent, createClient } from "./engine-client.ts";
 import { reasonOf, statusCodeOf, unreachable } from "./engine-error.ts";
 import type { DockerInfo, EngineSetup } from "./engine-info.ts";
 import { EngineTransport, type Tolerated } from "./engine-transport.ts";
-import { findPullFailure, type PullTally } from "./pull-progress.ts";
+import { findPullFailure, type Pull } from "./pull-progress.ts";
 
 /** Added to the task's grace period. */
 const stopTimeoutMs = 60_000;
@@ -267,15 +267,15 @@ export class Engine {
    * Pulls an image. Returns the registry's or engine's error message, or undefined on success. Throws a retryable error
    * if the engine goes down during the pull.
    */
-  async pullImage(image: string, login: string, tally?: PullTally): Promise<string | undefined> {
+  async pullImage(image: string, login: string, pull: Pull): Promise<string | undefined> {
     const auth = login === "" ? {} : { key: login };
-    const options = { timeoutMs: pullTimeoutMs, tolerated: pullRefusals };
+    const options = { signal: pull.signal, timeoutMs: pullTimeoutMs, tolerated: pullRefusals };
     const lost = this.#api.lost;
     try {
       const progress = await this.#api.call(options, (abortSignal) =>
         this.#api.long.createImage(auth, { fromImage: image, abortSignal }),
       );
-      const failure = await orAborted(findPullFailure(progress, tally), lost);
+      const failure = await orAborted(findPullFailure(progress, pull.tally), lost);
       if (failure === undefined || (await this.#api.isStaying(lost))) return failure;
       throw new Error(failure);
     } catch (error) {

@@ -2,9 +2,8 @@
 //
 // A task between its pull and its container is safe: the leader knows of a task that asked for the image before the
 // candidates were chosen, and the ledger refuses the removal if a task has asked since.
-import { statfs } from "node:fs/promises";
 import { isPushedImage, listImageNames, registryAuthFor } from "@swarmkit/spec/images";
-import { findUsedShare } from "../../../core/agent/pressure.ts";
+import { type FileSystemSize, findUsedShare } from "../../../core/agent/pressure.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
   CollectionBackOff,
@@ -32,8 +31,8 @@ export interface ImageCollectorOptions {
   readonly engine: Engine;
   readonly ledger: ImageLedger;
   readonly judge: JudgeImages;
-  /** The directory that holds the images, if known. */
-  readonly layerDirectory: () => string | undefined;
+  /** Measures the file system that holds the images. */
+  readonly measureDisk: () => Promise<FileSystemSize>;
 }
 
 export class ImageCollector {
@@ -84,9 +83,7 @@ export class ImageCollector {
   }
 
   async #readUsedShare(): Promise<number> {
-    const { engine, layerDirectory } = this.#options;
-    const directory = layerDirectory() ?? (await engine.setup()).DockerRootDir;
-    return findUsedShare(await statfs(directory));
+    return findUsedShare(await this.#options.measureDisk());
   }
 
   async #findCandidates(): Promise<readonly ImageEntry[]> {

@@ -9,10 +9,11 @@ import { wireTexts } from "@swarmkit/spec/text";
 import type { ContainerCreateOptions, ImageInfo } from "dockerode";
 import type { ImageHealthCheck } from "../../../core/container/health-monitor.ts";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type FetchBlob, type PullProgress } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";
-import { PullTally } from "./pull-progress.ts";
+import { type Pull, PullTally } from "./pull-progress.ts";
 import { pullPushedImage } from "./pull-pushed-image.ts";
 
 export interface FoundImage extends ImageUse {
@@ -20,6 +21,17 @@ export interface FoundImage extends ImageUse {
   readonly volumes: readonly string[];
   readonly healthCheck: ImageHealthCheck;
 }
+
+interface PullAhead {
+  readonly reference: string;
+  readonly authentication: string;
+  readonly pulling: Promise<unknown>;
+  readonly abort: AbortController;
+  isTakenOver: boolean;
+}
+
+/** Called only if the engine has to pull. Returns the signal that cancels the pull, if any. */
+type BeforePull = (tally: PullTally) => Promise<AbortSignal | undefined>;
 
 /** Pulls the images of tasks. Concurrent requests for the same image share one pull. */
 export class ImagePuller {
@@ -32,6 +44,7 @@ export class ImagePuller {
   readonly #tallies: Map<string, PullTally> = new Map();
   /** The reference that each task is waiting for, by the task's name. */
   readonly #awaited: Map<string, string> = new Map();
+  #ahead: PullAhead | undefined;
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -51,14 +64,52 @@ export class ImagePuller {
   ): Promise<FoundImage> {
     // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
     const key = JSON.stringify([reference, authentication, policy]);
-    const find = (): Promise<FoundImage> => this.#ensure(reference, authentication, policy);
     const ensuring =
       this.#ensuring.get(key) ??
-      (this.ledger?.use(registryAuthFor(reference, authentication), find) ?? find()).finally(() =>
+      this.#ensureForTask(reference, authentication, policy).finally(() =>
         this.#ensuring.delete(key),
       );
     this.#ensuring.set(key, ensuring);
     return await ensuring;
+  }
+
+  /**
+   * Pulls an image that no task needs yet, once no other pull is in progress. A task that needs the image takes the pull
+   * over, after which `signal` has no effect. A task that pulls any other image interrupts it, and the result is false.
+   * `watch` is called with the pull's progress if the image is missing, and the pull starts when it resolves.
+   */
+  async pullAhead(
+    reference: string,
+    authentication: string,
+    signal: AbortSignal,
+    watch: (tally: PullTally) => Promise<void>,
+  ): Promise<boolean> {
+    while (this.#ensuring.size > 0 || this.#ahead !== undefined)
+      await orAborted(
+        Promise.allSettled([...this.#ensuring.values(), this.#ahead?.pulling]),
+        signal,
+      );
+    signal.throwIfAborted();
+    const abort = new AbortController();
+    const pulling = this.#find(reference, authentication, "missing", async (tally) => {
+      await watch(tally);
+      return abort.signal;
+    });
+    const ahead = { reference, authentication, pulling, abort, isTakenOver: false };
+    const cancel = (): void => void (ahead.isTakenOver || abort.abort());
+    this.#ahead = ahead;
+    signal.addEventListener("abort", cancel);
+    try {
+      await pulling;
+      return true;
+    } catch (error) {
+      signal.throwIfAborted();
+      if (abort.signal.aborted) return false;
+      throw error;
+    } finally {
+      signal.removeEventListener("abort", cancel);
+      this.#ahead = undefined;
+    }
   }
 
   /** Until `ensuring` settles, `findPull` reports the pull of the reference as that of the task. */
@@ -71,10 +122,42 @@ export class ImagePuller {
     return this.#tallies.get(this.#awaited.get(taskName) ?? "")?.progress;
   }
 
+  async #ensureForTask(
+    reference: string,
+    authentication: string,
+    policy: PullPolicy,
+  ): Promise<FoundImage> {
+    const ahead = this.#ahead;
+    const credentials = registryAuthFor(reference, authentication);
+    const isSame = isPushedImage(reference) || ahead?.authentication === credentials;
+    if (ahead?.reference === reference && isSame) {
+      ahead.isTakenOver = true;
+      // After a failure, the task makes its own attempt.
+      await Promise.allSettled([ahead.pulling]);
+    }
+    return await this.#find(reference, authentication, policy, async () => {
+      // The engine downloads only a few layers at a time, and the link may be slow.
+      if (this.#ahead?.isTakenOver === false) this.#ahead.abort.abort();
+      return undefined;
+    });
+  }
+
+  #find(
+    reference: string,
+    authentication: string,
+    policy: PullPolicy,
+    beforePull: BeforePull,
+  ): Promise<FoundImage> {
+    const find = (): Promise<FoundImage> =>
+      this.#ensure(reference, authentication, policy, beforePull);
+    return this.ledger?.use(registryAuthFor(reference, authentication), find) ?? find();
+  }
+
   async #ensure(
     reference: string,
     authentication: string,
     policy: PullPolicy,
+    beforePull: BeforePull,
   ): Promise<FoundImage> {
     // A digest always refers to the same image.
     const isRefreshed = policy === "always" && !reference.includes("@");
@@ -90,8 +173,11 @@ export class ImagePuller {
         ? undefined
         : await this.#engine.listImages().then(toImageNames, () => undefined);
     if (there === undefined)
-      await this.#count(reference, (tally) =>
-        this.#pull(reference, authentication, isRefreshed, tally),
+      await this.#count(reference, async (tally) =>
+        this.#pull(reference, authentication, isRefreshed, {
+          tally,
+          signal: await beforePull(tally),
+        }),
       );
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
     const volumes = Object.keys(image?.Config.Volumes ?? {});
@@ -114,13 +200,13 @@ export class ImagePuller {
     reference: string,
     authentication: string,
     isRefreshed: boolean,
-    tally: PullTally,
+    pull: Pull,
   ): Promise<void> {
     if (isPushedImage(reference) && this.fetchBlob !== undefined) {
-      return await pullPushedImage(this.#engine, this.fetchBlob, reference, tally);
+      return await pullPushedImage(this.#engine, this.fetchBlob, reference, pull);
     }
     const credentials = registryAuthFor(reference, authentication);
-    const reason = await this.#engine.pullImage(withTag(reference), credentials, tally);
+    const reason = await this.#engine.pullImage(withTag(reference), credentials, pull);
     if (reason === undefined) return;
     const need = isRefreshed ? "the service's pull policy is always" : "it is not on this node";
     throw new ExecutorError(

@@ -16,6 +16,13 @@ interface Layer {
   isComplete: boolean;
 }
 
+/** One pull in progress. */
+export interface Pull {
+  readonly tally: PullTally;
+  /** Closes the connection, which makes the engine cancel the pull. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Engines refuse images with more than 128 layers. */
 const layersMax = 1000;
 
@@ -32,6 +39,12 @@ export class PullTally {
       bytes: layers.reduce((sum, { bytes }) => sum + bytes, 0),
       totalBytes: isKnown ? layers.reduce((sum, { totalBytes = 0 }) => sum + totalBytes, 0) : 0,
     };
+  }
+
+  /** The compressed size of the layers that are being downloaded or unpacked. */
+  get unfinishedBytes(): number {
+    const layers = [...this.#layers.values()].filter(({ isComplete }) => !isComplete);
+    return layers.reduce((sum, { totalBytes = 0 }) => sum + totalBytes, 0);
   }
 
   add({ id = "", progressDetail, status }: PullLine): void {

@@ -7,7 +7,7 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import { LoopbackRegistry } from "./loopback-registry.ts";
-import type { PullTally } from "./pull-progress.ts";
+import type { Pull } from "./pull-progress.ts";
 
 const manifestTimeoutMs = 120_000;
 
@@ -16,14 +16,15 @@ export async function pullPushedImage(
   engine: Engine,
   fetchBlob: FetchBlob,
   reference: string,
-  tally?: PullTally,
+  pull: Pull,
 ): Promise<void> {
   const { digest, repository = "" } = parseImageName(reference) ?? {};
   if (digest === undefined)
     throw rejected(reference, "a pushed image needs its digest; omit --no-resolve-image");
   const fetch = (blob: string, offset: number, signal: AbortSignal): AsyncIterable<Uint8Array> =>
     fetchBlob({ digest: blob, offset, imageDigest: digest }, signal);
-  const manifestText = await text(fetch(digest, 0, AbortSignal.timeout(manifestTimeoutMs))).catch(
+  const signals = [AbortSignal.timeout(manifestTimeoutMs), pull.signal ?? []].flat();
+  const manifestText = await text(fetch(digest, 0, AbortSignal.any(signals))).catch(
     (error: unknown) => {
       throw explain(reference, error);
     },
@@ -34,7 +35,7 @@ export async function pullPushedImage(
   try {
     const { address, authentication } = await registry.listen();
     const temporary = `${address}/${repository}@${digest}`;
-    const reason = await engine.pullImage(temporary, authentication, tally);
+    const reason = await engine.pullImage(temporary, authentication, pull);
     if (reason !== undefined) {
       if (registry.failure !== undefined) throw explain(reference, registry.failure);
       const advice = registry.isReached

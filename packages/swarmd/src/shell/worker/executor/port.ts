@@ -31,6 +31,7 @@ import type {
 import type { HostFault } from "@swarmkit/spec/fitness";
 import type { ProjectResult } from "@swarmkit/spec/local-data-operations";
 import type { TaskFile } from "../../../core/container/task-files.ts";
+import type { PullOutcome, PullRequest } from "../../../core/model/pull-request.ts";
 import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { Revision } from "../../base/revision-cache.ts";
@@ -216,6 +217,8 @@ export interface Executor {
   connectImages?(fetchBlob: FetchBlob): void;
   /** Called before the first task. From then on, pulled images are recorded in the file, and removed if the disk fills. */
   collectImages?(ledgerPath: string, judge: JudgeImages): Promise<void>;
+  /** Pulls an image that a task will probably need, unless that would hold up a task or fill the disk. Never rejects. */
+  pullAhead?(request: PullRequest, signal: AbortSignal): Promise<PullOutcome>;
   /** Returns the progress of the pull that the task is waiting for, if any. */
   findPull?(taskName: string): PullProgress | undefined;
   /** Called before the first task. From then on, a task's log is saved before it is removed. */
