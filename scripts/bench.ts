@@ -40,6 +40,7 @@ import { measureNat } from "./bench/nat.ts";
 import { measureNetworks } from "./bench/networks.ts";
 import { measureNodeLs } from "./bench/node-ls.ts";
 import { measurePortForward } from "./bench/port-forward.ts";
+import { measureReleasePull } from "./bench/release-pull.ts";
 import { measureReplicatedWrites } from "./bench/replicated-writes.ts";
 import { type Figure, formatTable } from "./bench/report.ts";
 import { measureRestart } from "./bench/restart.ts";
@@ -118,6 +119,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   operations: measureOperations,
   "port-forward": measurePortForward,
   "replicated-writes": paired(measureReplicatedWrites),
+  "release-pull": measureReleasePull,
   restart: measureRestart,
   scale: paired(measureScale),
   "scale-failover": measureScaleFailover,

@@ -263,6 +263,11 @@ export class ContainerHosts {
     return this.#lab.unplug(name);
   }
 
+  /** `rate` is in the syntax of tc, such as "40mbit". */
+  limitDownlink(name: string, rate: string): Promise<void> {
+    return this.#lab.limitDownlink(name, rate);
+  }
+
   /** Boots a lost host with an empty network configuration. Does not wait for its swarm. */
   async powerOn(name: string): Promise<void> {
     const engine = this.engine(name);

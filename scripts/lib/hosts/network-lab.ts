@@ -13,7 +13,7 @@ import { NatRouter } from "./nat-router.ts";
 const port = 4242;
 const namespacesDir = "/run/netns";
 /** TEST-NET-1, which is reserved for documentation. */
-const subnet = "192.0.2";
+export const subnet = "192.0.2";
 const firstRouterNumber = 200;
 /** netem options for traffic between machines, such as `delay 20ms loss 1%`. Many kernels lack netem. */
 const { SWARMKIT_TEST_NETEM: netem = "" } = process.env;
@@ -120,6 +120,13 @@ export class NetworkLab {
     const port = `-n ${router?.namespace ?? this.#wire} link set p${number}`;
     await ip(`${port} down`);
     return async () => void (await ip(`${port} up`));
+  }
+
+  /** Limits the traffic to a machine. `rate` is in the syntax of tc, such as "40mbit". */
+  async limitDownlink(name: string, rate: string): Promise<void> {
+    const { number, router } = this.#find(name);
+    const port = `-n ${router?.namespace ?? this.#wire} qdisc replace dev p${number}`;
+    await runOrThrow("tc", `${port} root tbf rate ${rate} burst 128kb latency 20ms`.split(" "));
   }
 
   /** Recreates a machine's network namespace, discarding its configuration as a reboot would. */
