@@ -24,7 +24,7 @@ const forViewers = [
     CheckImages CountTasks FindMissingImages GetCluster GetConfig GetGateway GetNetwork GetNode GetResource GetSecret GetService
     GetTask GetUsage GetVolume ListBackups ListClusters ListConfigs ListEvents ListNetworks ListNodes ListResources
     ListSecrets ListServiceStatuses ListServices ListServicesInPages ListTasks ListTasksInPages ListVolumes
-    GetProject ListProblems SearchLogs SubscribeLogs Watch CallEngine`),
+    GetProject GetStackState ListProblems SearchLogs SubscribeLogs Watch CallEngine`),
 ];
 const forDeployers = [
   ...forViewers,

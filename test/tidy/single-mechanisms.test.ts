@@ -15,6 +15,8 @@ test("one module calls the resource RPCs", () => {
     "packages/proto/src/records.ts",
     // Answers the store's queries for the leader's rules, which decode the records themselves.
     "packages/swarmctl/src/client/load-state.ts",
+    // Runs the RPC's handler on the leader, under its access rules.
+    "packages/swarmd/src/core/deployments/stack-state.ts",
   ]);
 });
 

@@ -1183,6 +1183,20 @@ export const messages: Readonly<Record<string, string>> = {
 2 insert_defaults bool`,
   GetServiceResponse: `docker.swarmkit.v1.GetServiceResponse
 1 service Service`,
+  GetStackStateRequest: `swarmkit.extension.v1.GetStackStateRequest
+1 stack string
+2 record_filters ListResourcesRequestFilters repeated`,
+  GetStackStateResponse: `swarmkit.extension.v1.GetStackStateResponse
+1 clusters Cluster repeated
+2 nodes Node repeated
+3 services Service repeated
+4 tasks Task repeated
+5 networks Network repeated
+6 secrets Secret repeated
+7 configs Config repeated
+8 volumes Volume repeated
+9 resources Resource repeated
+10 project GetProjectResponse`,
   GetTaskRequest: `docker.swarmkit.v1.GetTaskRequest
 1 task_id string`,
   GetTaskResponse: `docker.swarmkit.v1.GetTaskResponse

@@ -253,6 +253,11 @@ export interface Services {
      * the stack's previous one, and ends with the deployment or a leader change.
      */
     readonly AnnounceChanges: Method<"AnnounceChangesRequest", "AnnounceChangesResponse", false, false>;
+    /**
+     * Returns what a deployment plans with, all from one state of the swarm. Each part is authorized and redacted like the
+     * response of its own RPC.
+     */
+    readonly GetStackState: Method<"GetStackStateRequest", "GetStackStateResponse", false, false>;
   };
   /** A client API. Each manager answers from its own state, without waiting for a leader. */
   readonly Discovery: {
@@ -813,6 +818,7 @@ export interface Rpcs {
   readonly RemoveVolume: Services["Control"]["RemoveVolume"];
   readonly ApplyChanges: Services["Deployments"]["ApplyChanges"];
   readonly AnnounceChanges: Services["Deployments"]["AnnounceChanges"];
+  readonly GetStackState: Services["Deployments"]["GetStackState"];
   readonly ListManagers: Services["Discovery"]["ListManagers"];
   readonly ListRootCertificates: Services["Discovery"]["ListRootCertificates"];
   readonly Session: Services["Dispatcher"]["Session"];
@@ -1834,6 +1840,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Deployments/AnnounceChanges",
       request: "AnnounceChangesRequest",
       response: "AnnounceChangesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    GetStackState: {
+      path: "/swarmkit.extension.v1.Deployments/GetStackState",
+      request: "GetStackStateRequest",
+      response: "GetStackStateResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

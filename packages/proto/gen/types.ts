@@ -2287,6 +2287,30 @@ export interface GetServiceResponse extends Message {
   readonly service?: Service | undefined;
 }
 
+/** Selects the tasks, the project and the records of a response. */
+export interface GetStackStateRequest extends Message {
+  readonly stack: string;
+  /** At most 16. */
+  readonly recordFilters: readonly ListResourcesRequestFilters[];
+}
+
+/** The lists are those of the whole swarm, unless stated otherwise. */
+export interface GetStackStateResponse extends Message {
+  readonly clusters: readonly Cluster[];
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+  /** Only those of the stack's services. */
+  readonly tasks: readonly Task[];
+  readonly networks: readonly Network[];
+  readonly secrets: readonly Secret[];
+  readonly configs: readonly Config[];
+  readonly volumes: readonly Volume[];
+  /** Each record that matches any of the filters, once. */
+  readonly resources: readonly Resource[];
+  /** Absent if the caller may not read it. */
+  readonly project?: GetProjectResponse | undefined;
+}
+
 /** Identifies the task to return. */
 export interface GetTaskRequest extends Message {
   readonly taskId: string;
@@ -6225,6 +6249,8 @@ export interface MessageTypes {
   readonly GetSecretResponse: GetSecretResponse;
   readonly GetServiceRequest: GetServiceRequest;
   readonly GetServiceResponse: GetServiceResponse;
+  readonly GetStackStateRequest: GetStackStateRequest;
+  readonly GetStackStateResponse: GetStackStateResponse;
   readonly GetTaskRequest: GetTaskRequest;
   readonly GetTaskResponse: GetTaskResponse;
   readonly GetUnlockKeyRequest: GetUnlockKeyRequest;

@@ -67,8 +67,16 @@ export async function listResources(
   client: RecordClient,
   kinds: readonly Pick<RecordKind<unknown>, "namePrefix">[],
 ): Promise<readonly Resource[]> {
-  const namePrefixes = kinds.map(({ namePrefix }) => namePrefix);
-  return (await client.call("ListResources", { filters: { namePrefixes } })).resources;
+  return await selectResources(client, { namePrefixes: kinds.map((it) => it.namePrefix) });
+}
+
+export type ResourceFilter = DeepPartial<MessageTypes["ListResourcesRequestFilters"]>;
+
+export async function selectResources(
+  client: RecordClient,
+  filters: ResourceFilter,
+): Promise<readonly Resource[]> {
+  return (await client.call("ListResources", { filters })).resources;
 }
 
 export async function findRecord<T>(

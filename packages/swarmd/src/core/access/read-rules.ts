@@ -190,6 +190,8 @@ export const readRules: RpcRules = {
   },
   GetResource: { viewer: getRecord, deployer: getRecord },
   ListResources: { viewer: listRecords, deployer: listRecords },
+  // The handler applies the rules of the RPC that each part comes from.
+  GetStackState: { viewer: everything, deployer: everything },
   ListBackups: {
     viewer: { show: (list) => ({ ...list, backups: list.backups.map(hideInBackup) }) },
     deployer: {

@@ -74,6 +74,7 @@ import {
   updateVolume,
 } from "../../../core/control/volumes.ts";
 import { applyChanges } from "../../../core/deployments/apply-changes.ts";
+import { getStackState } from "../../../core/deployments/stack-state.ts";
 import { announceShutdown } from "../../../core/dispatcher/announce-shutdown.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { reportCopies } from "../../../core/local-data/copy-reports.ts";
@@ -198,6 +199,7 @@ export const rpcTable: RpcTable = {
     (request, tx, context) => applyChanges(request, tx, context, gzip),
     (request) => ({ kind: "steps", request }),
   ),
+  GetStackState: inView("read", "service", (...given) => getStackState(...given, gzip)),
   // A dry run changes nothing, but its errors are those of a change.
   CheckChanges: onLeader("update", "service", ({ control }, request, { caller }) =>
     control.checkChanges(request, caller.principal).then(unwrap),

@@ -5,9 +5,10 @@ import { transactionChangesMax } from "@swarmkit/spec/deployments";
 import type { Action } from "../../../core/access/action.ts";
 import { decide, type Target } from "../../../core/access/decide.ts";
 import { applyRightsLimit } from "../../../core/access/project-rules.ts";
+import { withAccessRules } from "../../../core/access/with-access-rules.ts";
 import type { NamingFields } from "../../../core/audit/describe-request.ts";
 import type { RequestContext } from "../../../core/control/context.ts";
-import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
+import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { type AuditedPart, withAudit } from "../audit/audit-rpc.ts";
@@ -78,23 +79,12 @@ function listAuditedChanges({
 function restrict(name: TableRpc, row: AnyRow, action: Action): AnyRow {
   const method = rpcs[name];
   if (row.kind !== "shell") {
-    const run = (request: never, store: ReadView, context: RequestContext): Outcome<object> => {
-      const decision = decide(
-        context.principal,
-        action,
-        toTarget(request, () => store),
-      );
-      if (!decision.ok) return decision;
-      const result = row.run(
-        decision.value.request(method.request, request),
-        store as never,
-        context,
-      );
-      return result.ok
-        ? succeed(decision.value.response(method.response, result.value, request) ?? {})
-        : result;
-    };
-    return { ...row, run };
+    const handle = row.run as (
+      request: never,
+      store: ReadView,
+      context: RequestContext,
+    ) => Outcome<object>;
+    return { ...row, run: withAccessRules(action, method, handle, gzip) };
   }
   return {
     ...row,

@@ -22,6 +22,18 @@ test("a long list is encoded in slices that yield to the event loop, with the sa
   expect(getCodec("ListTasksResponse").decode(bytes)).toEqual(answer);
 });
 
+test("a response with several lists keeps its other fields", async () => {
+  const codec = getCodec("GetStackStateResponse");
+  const answer = codec.create({
+    nodes: [{ id: "short" }],
+    services: Array.from({ length: sliceObjectsMax + 1 }, (_, id) => ({ id: String(id) })),
+    tasks: tasks(sliceObjectsMax + 1),
+    project: { currentRevision: 3 },
+  });
+  const bytes = (await encodeLongAnswer("GetStackStateResponse", answer)) as Uint8Array;
+  expect(codec.decode(bytes)).toEqual(answer);
+});
+
 test("other responses use the default encoding", async () => {
   const short = { tasks: tasks(sliceObjectsMax) };
   expect(await encodeLongAnswer("ListTasksResponse", short)).toBe(short);

@@ -7,23 +7,27 @@ import { concatInSlices } from "../../base/concat-in-slices.ts";
 export const sliceObjectsMax = 500;
 
 /**
- * Encodes a response that consists of one long list, yielding to the event loop between slices. Other responses are
- * returned unchanged. This works because concatenated protobuf messages merge their repeated fields.
+ * Encodes a response that has long lists, yielding to the event loop between slices. Other responses are returned
+ * unchanged. This works because concatenated protobuf messages merge their repeated fields.
  */
 export async function encodeLongAnswer<Answer extends object>(
   message: MessageName,
   answer: Answer,
 ): Promise<Answer | Uint8Array> {
-  const [field, ...others] = Object.entries(answer);
-  if (field === undefined || others.length > 0) return answer;
-  const [name, list] = field as [string, unknown];
-  if (!Array.isArray(list) || list.length <= sliceObjectsMax) return answer;
+  const lists = Object.entries(answer).filter(
+    (field): field is [string, unknown[]] =>
+      Array.isArray(field[1]) && field[1].length > sliceObjectsMax,
+  );
+  if (lists.length === 0) return answer;
   const codec = getCodec<MessageName>(message);
-  const parts: Uint8Array[] = [];
-  for (let from = 0; from < list.length; from += sliceObjectsMax) {
-    const slice = { [name]: list.slice(from, from + sliceObjectsMax) };
-    parts.push(codec.encode(slice as unknown as Parameters<typeof codec.encode>[0]));
-    await setImmediate();
+  const encode = (fields: object): Uint8Array =>
+    codec.encode(fields as Parameters<typeof codec.encode>[0]);
+  const parts = [encode({ ...answer, ...Object.fromEntries(lists.map(([name]) => [name, []])) })];
+  for (const [name, list] of lists) {
+    for (let from = 0; from < list.length; from += sliceObjectsMax) {
+      parts.push(encode({ [name]: list.slice(from, from + sliceObjectsMax) }));
+      await setImmediate();
+    }
   }
   return await concatInSlices(parts);
 }
