@@ -70,6 +70,8 @@ export interface Command {
   readonly lacksDryRun?: boolean;
   /** Simulates a manager without ApplyChanges. */
   readonly lacksTransactions?: boolean;
+  /** Simulates a manager without GetStackState. */
+  readonly lacksStackState?: boolean;
   /** By default, the command uses the control socket. */
   readonly user?: UserPrincipal;
   readonly startsAfterMs?: number;
@@ -337,12 +339,17 @@ export class DeployWorld {
   }
 
   #toHandlers(
-    { lacksDryRun = false, lacksTransactions = lacksDryRun }: Command,
+    {
+      lacksDryRun = false,
+      lacksTransactions = lacksDryRun,
+      lacksStackState = lacksTransactions,
+    }: Command,
     writes: string[],
   ): Handlers {
     const { swarm } = this;
     const control = Object.entries(rpcTable).flatMap(([method, handler]) => {
       if (handler.kind === "shell" || (lacksTransactions && method === "ApplyChanges")) return [];
+      if (lacksStackState && method === "GetStackState") return [];
       const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
       const answer = (request: object): object => {
         if (handler.kind === "read")

@@ -229,14 +229,17 @@ test("a service that only read a volume waits for its removed writer", async () 
 });
 
 test("a removal wins, wherever an earlier deployment is", async () => {
-  for (let point = 1; point < 60; point += 4) {
+  for (let point = 1; ; point += 1) {
     const [world] = await startWithWeb();
+    let isRemoved = false;
     const meanwhile = async (request) => {
       if (request !== point) return;
       world.advance(1000);
       await world.ctl("stack rm shop");
+      isRemoved = true;
     };
     await world.run({ ...release("deploy", afterCache), meanwhile });
+    if (!isRemoved) return expect(point).toBeGreaterThan(10);
     expect(world.names("service"), `at request ${point}`).toEqual([]);
   }
 });

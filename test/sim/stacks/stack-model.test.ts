@@ -29,7 +29,7 @@ const aStep: fc.Arbitrary<Step> = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant("interrupt"),
       file: aFile,
-      afterRequests: fc.integer({ min: 10, max: 60 }),
+      afterRequests: fc.integer({ min: 3, max: 16 }),
     }),
   },
   {

@@ -1,6 +1,6 @@
 // Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
-import type { Node, ProjectImage, Service } from "@swarmkit/proto/types";
+import type { ProjectImage, Service } from "@swarmkit/proto/types";
 import type { Problems } from "@swarmkit/spec/compose";
 import { accept, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../base/errors.ts";
@@ -29,7 +29,7 @@ import {
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./check/plan-and-check.ts";
 import { reportProblems } from "./check/report-problems.ts";
 import { compareSecrets } from "./check/validate-changes.ts";
-import { loadStackHistory } from "./history/stack-history.ts";
+import { loadFirstSnapshot } from "./first-snapshot.ts";
 import { type PlacedStack, placeStack } from "./home/place-stack.ts";
 import { BuiltImages } from "./load/build-images.ts";
 import { describeFiles, describeInputs, warnOfInactiveServices } from "./load/describe-inputs.ts";
@@ -44,8 +44,9 @@ import { omitForbidden } from "./plan/omit-forbidden.ts";
 import { type PlanInput, planAllData } from "./plan/plan.ts";
 import { foldStack, unfoldPresent, unfoldStack } from "./plan/pod-parts.ts";
 import { toViewersInput } from "./plan/viewers-plan.ts";
-import { byName, loadPresent, ofStack, type Present } from "./present.ts";
+import { byName, ofStack } from "./present.ts";
 import { type ScopeFlag, selectServices, withBuilders } from "./project/select-services.ts";
+import type { StackSnapshot } from "./snapshot.ts";
 import { planProject } from "./stored/keep-project.ts";
 import { keepBuiltImages, loadStoredData } from "./stored/kept-parts.ts";
 import {
@@ -123,21 +124,22 @@ type PrepareFlags = FlagValues<
 > &
   SourceFlags;
 
+interface PrepareOptions {
+  readonly flags: PrepareFlags;
+  readonly name: string | undefined;
+  /** Receives the directory of a checkout as soon as it is known, for work that can run beside the planning. */
+  readonly onCheckout?: (dir: string) => void;
+}
+
 /** The built images exist only until `use` has finished. */
 export async function withPreparedStack<Result>(
   context: CommandContext,
-  {
-    flags,
-    name,
-  }: {
-    readonly flags: PrepareFlags;
-    readonly name: string | undefined;
-  },
+  options: PrepareOptions,
   use: (prepared: Prepared, images: readonly LocalImage[]) => Promise<Result>,
 ): Promise<Result> {
   const built = new BuiltImages();
   try {
-    return await use(await prepareStack(context, flags, name, built), built.all);
+    return await use(await prepareStack(context, options, built), built.all);
   } finally {
     await built.discard();
   }
@@ -145,13 +147,13 @@ export async function withPreparedStack<Result>(
 
 async function prepareStack(
   given: CommandContext,
-  givenFlags: PrepareFlags,
-  name: string | undefined,
+  { flags: givenFlags, name, onCheckout }: PrepareOptions,
   built: BuiltImages,
 ): Promise<Prepared> {
   checkName(name);
   const open = await openProject(given, givenFlags, name);
   const { context, flags } = open;
+  if (open.stored === undefined) onCheckout?.(open.files.loaded.folder);
   const loaded = await loadStack(context, flags, open);
   const prepared = await planLoadedStack(context, flags, loaded, built).catch((error: unknown) => {
     // The error may advise --lenient, which would waive the home's risks before the user has seen them.
@@ -184,26 +186,25 @@ async function planLoadedStack(
   const isLenient = flags.lenient === true;
   const prunes = flags.prune === true;
   await checkAccessEarly(context, { ...placed, compose, data, parts, profiles, stack });
+  let { snapshot } = placed;
   if (!placed.isStored && placed.builders.some(({ build }) => build !== undefined)) {
     if (flags.build === false) objectToNoBuild(context, flags);
-    const before = await loadPresent(context);
+    const before = snapshot.present;
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
     await built.build(context, placed.builders, before.nodes, flags.quiet === true);
+    snapshot = await loadFirstSnapshot(context, stack.name);
   }
   const user = await identifyUser(context);
   warnOfExpiry(context, user);
   const isViewer = flags.dryRun === true && user?.grant?.role === "viewer";
-  const [present, history] = await Promise.all([
-    loadPresent(context, stack.name),
-    loadStackHistory(context.client, stack.name),
-  ]);
+  const { history, present } = snapshot;
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
   const problems = new compose.Problems();
   const own = placed.isStored
     ? keepBuiltImages(placed.builders, placed.storedImages)
     : built.changes;
-  const sources = { adoption, built: own, known, parts, present, stack };
+  const sources = { adoption, built: own, known, parts, snapshot, stack };
   const images = await chooseImages(context, isViewer ? noLookups : flags, sources, problems);
   const dataSteps = isViewer ? [] : planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
@@ -219,6 +220,7 @@ async function planLoadedStack(
     images,
     profiles,
     prunes,
+    isDeployer: user?.grant?.role === "deployer",
     isRedeployment: flags.revision !== undefined,
   };
   const prepared = await planAndCheck(
@@ -261,17 +263,16 @@ function objectToNoBuild({ report }: CommandContext, { scope }: PrepareFlags): v
 
 const noLookups: ImageFlags = { noResolveImage: true };
 
-interface ImageSources extends Pick<LoadedStack, "adoption" | "parts" | "stack"> {
+interface ImageSources extends Pick<LoadedStack, "adoption" | "parts" | "snapshot" | "stack"> {
   readonly built: PlanInput["images"];
   readonly known: ReadonlyMap<string, Service>;
-  readonly present: Present;
 }
 
 /** A container's image is built, or else adopted, or else kept or resolved. */
 async function chooseImages(
   context: CommandContext,
   flags: ImageFlags,
-  { adoption, built, known, parts, present: { cluster }, stack }: ImageSources,
+  { adoption, built, known, parts, snapshot, stack }: ImageSources,
   problems: Problems,
 ): Promise<PlanInput["images"]> {
   const pulled = parts.services.filter(
@@ -282,9 +283,14 @@ async function chooseImages(
   const adopted = adoption && (await keepAdoptedImages(context, adoption, added, flags, problems));
   // A newer image could change the data so that the project cannot run again.
   const own = adoption ? { ...flags, resolveImage: flags.resolveImage ?? "never" } : flags;
-  const kept = await findKeptImages(context, stack, present, cluster);
+  const kept = findKeptImages(snapshot, stack, present);
   const others = pulled.filter(({ name }) => !adopted?.has(name));
-  const found = await findImages(context, others, { flags: own, kept, present });
+  const found = await findImages(context, others, {
+    flags: own,
+    kept,
+    present,
+    records: snapshot.records,
+  });
   return new Map([...found, ...(adopted ?? []), ...built]);
 }
 
@@ -293,6 +299,7 @@ interface LoadedStack
     Pick<PlanInput, "data" | "profiles" | "stack">,
     Pick<PlacedStack, "confirmsCopies" | "home" | "projectPaths" | "recordHome" | "risks"> {
   readonly adoption: Adoption | undefined;
+  readonly snapshot: StackSnapshot;
   /** The stack with each container of a pod as a service. */
   readonly parts: PlanInput["stack"];
   /** The services of `parts`, and those that build their images. */
@@ -306,7 +313,7 @@ interface LoadedStack
 async function loadStack(
   context: CommandContext,
   flags: PrepareFlags,
-  { authority, files, stored }: OpenProject,
+  { authority, files, snapshot: early, stored }: OpenProject,
 ): Promise<LoadedStack> {
   const { compose, loaded } = files;
   if (flags.quiet !== true) context.report([], { tell: describeFiles(loaded, context.dir) });
@@ -315,19 +322,27 @@ async function loadStack(
   const problems = new compose.Problems();
   const isLenient = flags.lenient === true;
   const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
-  const listNodes = async (): Promise<readonly Node[]> =>
-    (await context.client.call("ListNodes", {})).nodes;
+  // A deployment with a deployer's rights must not plan with what only the user may see.
+  const isUsable = early?.stack === written.name && authority === undefined;
+  const snapshot = isUsable ? early : await loadFirstSnapshot(context, written.name);
   const unfolded = unfoldStack(written);
-  const allowed = isLenient ? omitForbidden(unfolded, await listNodes(), problems) : unfolded;
+  const allowed = isLenient ? omitForbidden(unfolded, snapshot.present.nodes, problems) : unfolded;
   const adoption = flags.adopt === true ? await findAdoption(context, written.name) : undefined;
-  const kept = await keepAdoptedVolumes(context, allowed, adoption, problems);
+  const kept = keepAdoptedVolumes(snapshot, allowed, adoption, problems);
   const uploaded = await uploadBinds(context, kept, problems, flags.uploadBinds === true);
   const adopted = adoption && {
     nodeId: adoption.node.id,
     directory: adoption.directory,
     paths: listHostPaths(adoption),
   };
-  const options = { files, adopted, isLenient, isStored: !!stored, requested: flags.home };
+  const options = {
+    files,
+    adopted,
+    isLenient,
+    isStored: !!stored,
+    requested: flags.home,
+    snapshot,
+  };
   const {
     notes,
     stack: whole,
@@ -352,6 +367,7 @@ async function loadStack(
     loaded,
     parts,
     profiles,
+    snapshot,
     stack,
     isStored: !!stored,
     isLimited: authority !== undefined,

@@ -4,8 +4,10 @@ import type {
   Cluster,
   Config,
   DeepPartial,
+  ListResourcesRequestFilters,
   Network,
   Node,
+  Resource,
   Secret,
   Service,
   Task,
@@ -74,6 +76,19 @@ export function fakeCluster(objects: Objects): Handlers {
     RemoveVolume: () => ({}),
     ListVolumes: ({ filters }) => ({ volumes: list(volumes, filters, specName) }),
   };
+}
+
+export function matchesRecord(
+  { annotations, kind: ownKind }: Resource,
+  filters: ListResourcesRequestFilters | undefined,
+): boolean {
+  const { kind = "", labels = {}, namePrefixes = [], names = [] } = filters ?? {};
+  const isNamed =
+    names.length + namePrefixes.length === 0 ||
+    names.includes(annotations.name) ||
+    namePrefixes.some((prefix) => annotations.name.startsWith(prefix));
+  const hasLabels = Object.entries(labels).every(([key, it]) => annotations.labels[key] === it);
+  return [ownKind, ""].includes(kind) && isNamed && hasLabels;
 }
 
 interface Identified {

@@ -1,4 +1,5 @@
 // A small swarm that backs up its service to a repository.
+
 import { getCodec } from "@swarmkit/proto";
 import type { RecordKind } from "@swarmkit/proto/records";
 import type { Resource } from "@swarmkit/proto/types";
@@ -6,6 +7,7 @@ import * as backups from "@swarmkit/spec/backups";
 import { cronRecords, newCron } from "@swarmkit/spec/releases";
 import { testNowMs } from "./builders.ts";
 import type { Handlers } from "./fake-client.ts";
+import { matchesRecord } from "./fake-cluster.ts";
 import { smallSwarm } from "./small-swarm.ts";
 
 const serviceId = "vho66nr3kehnf4606s0gl908m";
@@ -71,21 +73,9 @@ export function aSkip(afterBackupMs: number): Resource {
 
 export function listing(resources: readonly Resource[]): Pick<Handlers, "ListResources"> {
   return {
-    ListResources: ({ filters }) => {
-      const { kind = "", labels = {}, namePrefixes = [], names = [] } = filters ?? {};
-      const isNamed = (name: string): boolean =>
-        names.length + namePrefixes.length === 0 ||
-        names.includes(name) ||
-        namePrefixes.some((prefix) => name.startsWith(prefix));
-      return {
-        resources: resources.filter(
-          (it) =>
-            [it.kind, ""].includes(kind) &&
-            isNamed(it.annotations.name) &&
-            Object.entries(labels).every(([key, value]) => it.annotations.labels[key] === value),
-        ),
-      };
-    },
+    ListResources: ({ filters }) => ({
+      resources: resources.filter((it) => matchesRecord(it, filters)),
+    }),
   };
 }
 

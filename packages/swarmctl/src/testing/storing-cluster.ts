@@ -1,8 +1,9 @@
 // A fake manager that stores changes, for commands that read their own writes. It runs no tasks and does not support
 // dry runs.
+import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, Resource } from "@swarmkit/proto/types";
 import type { Handlers } from "./fake-client.ts";
-import { fakeCluster, type Objects } from "./fake-cluster.ts";
+import { fakeCluster, matchesRecord, type Objects } from "./fake-cluster.ts";
 
 interface Stored {
   readonly id?: string | undefined;
@@ -50,10 +51,7 @@ export function storingCluster(initial: Objects): Handlers {
     RemoveConfig: ({ configId }) => remove(tables.configs, configId),
     CreateExtension: () => ({}),
     ListResources: ({ filters }) => ({
-      resources: resources.filter(
-        ({ annotations: { name = "" } = {}, kind }) =>
-          kind === filters?.kind && (filters?.names.length === 0 || filters?.names.includes(name)),
-      ),
+      resources: resources.filter((it) => matchesRecord(getCodec("Resource").create(it), filters)),
     }),
     CreateResource: (request) => ({ resource: create(resources, request as Stored) }),
     UpdateResource: ({ resourceId, ...change }) => ({

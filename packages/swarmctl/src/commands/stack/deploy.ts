@@ -87,7 +87,11 @@ export async function deployStack(
       "omit --detach",
     );
   const begin = reportRelease(context, "deployment", flags);
-  await withPreparedStack(context, { flags, name }, async (prepared, images) => {
+  let commit: Promise<string> | undefined;
+  const onCheckout = (dir: string): void => {
+    if (!isPlan && flags.message === undefined) commit = context.describeCommit(dir);
+  };
+  await withPreparedStack(context, { flags, name, onCheckout }, async (prepared, images) => {
     review?.(prepared);
     const { adoption, plan } = prepared;
     const { anonymous, losses, risks } = await showPlan(context, flags, prepared);
@@ -100,12 +104,7 @@ export async function deployStack(
     const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
     const message =
       flags.message ??
-      toMessage(
-        describeScope(
-          prepared.project?.message ?? (await context.describeCommit(prepared.input.dir)),
-          flags,
-        ),
-      );
+      toMessage(describeScope(prepared.project?.message ?? (await commit) ?? "", flags));
     const specs = listPlannedSpecs(prepared);
     const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
       applyPlan({ ...own, acceptedRisks }, prepared, { ...options, takeOver }, { message, specs });

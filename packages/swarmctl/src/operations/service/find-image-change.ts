@@ -4,6 +4,7 @@ import { findRecord } from "@swarmkit/proto/records";
 import type { ContainerSpec, Placement, Platform, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
 import { isPushedImage, tagKey, tagRecords, toPushedName } from "@swarmkit/spec/images";
+import { findResource, type SwarmState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { Message } from "../../view-model/steps.ts";
@@ -16,6 +17,8 @@ export interface ImageValues {
   /** The service's stack, whose own images take part in the lookup. */
   readonly stack?: string | undefined;
   readonly noResolveImage?: boolean;
+  /** Has the tags of the pushed images, if the caller has read them. */
+  readonly records?: SwarmState | undefined;
   /** With `noResolveImage`, use the nodes' image even if the swarm has one of that name. */
   readonly isLocal?: boolean;
   readonly withRegistryAuth?: boolean;
@@ -86,8 +89,10 @@ async function needsLookup(
   const name = toPushedName(image);
   if (name === undefined || image.includes("@") || flags.isLocal === true) return false;
   if (isPushedImage(image)) return true;
+  const { records, stack } = flags;
+  const keys = [...new Set([tagKey(name), tagKey(name, stack)])];
+  if (records !== undefined) return keys.some((key) => findResource(records, tagRecords, key));
   try {
-    const keys = [...new Set([tagKey(name), tagKey(name, flags.stack)])];
     const tags = await Promise.all(keys.map((key) => findRecord(context.client, tagRecords, key)));
     return tags.some((tag) => tag !== undefined);
   } catch (error) {

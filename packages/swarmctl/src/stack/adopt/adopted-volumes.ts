@@ -2,7 +2,7 @@
 // them, so they are placed, moved and backed up like any other volume.
 
 import { posix } from "node:path";
-import { listRecords } from "@swarmkit/proto/records";
+import type { ResourceFilter } from "@swarmkit/proto/records";
 import type { Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { protectDataPolicy } from "@swarmkit/spec/data-policies";
 import { anonymousVolumeName } from "@swarmkit/spec/local-data";
@@ -15,19 +15,25 @@ import {
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { claimRecords } from "@swarmkit/spec/records";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { ignoring } from "../../client/rpc-error.ts";
-import type { CommandContext } from "../../operations/command/context.ts";
+import { findResources } from "@swarmkit/spec/swarm-state";
+import { ofStack } from "../present.ts";
+import type { StackSnapshot } from "../snapshot.ts";
 import { type Adoption, serviceKeyOf } from "./adoption.ts";
 import type { ForeignContainer } from "./survey-nodes.ts";
 
-/** `stack` is unfolded. */
-export async function keepAdoptedVolumes(
-  context: CommandContext,
+export function volumeClaimFilter(stack: string): ResourceFilter {
+  const labels = claimRecords.toLabels({ kind: "volume", stack });
+  return { namePrefixes: [claimRecords.namePrefix], labels };
+}
+
+/** `stack` is unfolded, and `snapshot` has the records of `volumeClaimFilter`. */
+export function keepAdoptedVolumes(
+  snapshot: StackSnapshot,
   stack: Stack,
   adoption: Adoption | undefined,
   problems: Problems,
-): Promise<Stack> {
-  const { idle, mounted } = await loadAdopted(context, stack.name);
+): Stack {
+  const { idle, mounted } = listAdopted(snapshot);
   // The first volume for a path wins.
   const volumes = [...mounted, ...(adoption ? listAnonymous(adoption, stack) : []), ...idle];
   const services = stack.services.map((service) => {
@@ -58,21 +64,17 @@ function listAnonymous({ containers }: Adoption, { services }: Stack): readonly 
 }
 
 /** The ownership records outlive `stack rm`, but an older leader does not write them. */
-async function loadAdopted(
-  { client }: CommandContext,
-  stack: string,
-): Promise<Record<"idle" | "mounted", readonly AdoptedVolume[]>> {
-  const [{ services }, owned = []] = await Promise.all([
-    client.call("ListServices", { filters: { labels: { [stackLabel]: stack } } }),
-    listRecords(client, claimRecords, { keyPrefix: "", fields: { kind: "volume", stack } }).catch(
-      ignoring("UNIMPLEMENTED"),
-    ),
-  ]);
-  const mounted = services.flatMap(({ spec }) => listAdoptedVolumes(spec));
-  const idle = owned.filter(
-    ({ record }) => record.path && !mounted.some(({ name }) => name === record.name),
-  );
-  return { mounted, idle: idle.map(({ record }) => record) };
+function listAdopted({
+  present,
+  records,
+  stack,
+}: StackSnapshot): Record<"idle" | "mounted", readonly AdoptedVolume[]> {
+  const mounted = ofStack(present.services, stack).flatMap(({ spec }) => listAdoptedVolumes(spec));
+  const idle = findResources(records, claimRecords)
+    .map(claimRecords.read)
+    .filter((claim) => claim.kind === "volume" && claim.stack === stack && claim.path)
+    .filter((claim) => !mounted.some(({ name }) => name === claim.name));
+  return { mounted, idle };
 }
 
 /** Any other mount at the path takes precedence. */

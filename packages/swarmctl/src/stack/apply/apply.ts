@@ -14,13 +14,15 @@ import { confirmRisks } from "../../operations/risks.ts";
 import { type Prepared, planAndCheck } from "../check/plan-and-check.ts";
 import { type Change, withRevision } from "../history/record-revision.ts";
 import { digestOf } from "../plan/data-plan.ts";
+import { findJointCreations } from "../plan/joint-creations.ts";
 import type { Changes, ObjectChange, ServiceChange } from "../plan/list-changes.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { type EarlyRole, findEarlyRoles, listEarlyChanges } from "../plan/plan-hooks.ts";
 import { groupServices } from "../plan/service-groups.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
-import { listVersions, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
+import { nameOf, ofStack, type Present } from "../present.ts";
 import { isOnOneTerminal } from "../report/release-report.ts";
+import { loadSnapshot } from "../snapshot.ts";
 import { storeWithDeployment } from "../stored/keep-project.ts";
 import { limitRights } from "../stored/limit-rights.ts";
 import { awaitGone, withRuns } from "./await-gone.ts";
@@ -97,6 +99,8 @@ function withOneDeadline(context: CommandContext): CommandContext {
   };
 }
 
+type Extent = "whole" | "partial" | "staged";
+
 interface Ordering {
   /** By default, all services in the order of the plan. */
   readonly names?: readonly string[];
@@ -140,9 +144,7 @@ class Deployment {
 
   /** `present` was read after the lease was taken. Until then, an earlier deployment could still write. */
   async run(present: Present): Promise<void> {
-    const { stack } = this.#prepared.plan;
-    if (listVersions(present, stack) !== listVersions(this.#prepared.input.present, stack))
-      await this.#planAgain();
+    await this.#planWith(present, this.#prepared);
     const { changes, input, plan } = this.#prepared;
     this.#early = findEarlyRoles(plan.services, changes.services, input.present);
     await this.#converge();
@@ -217,7 +219,9 @@ class Deployment {
   }
 
   /** Writes one stage at a time. Later stages need the IDs of earlier ones, which the next plan provides. */
-  async #writeStage({ objects, volumes, services }: Changes): Promise<void> {
+  async #writeStage(left: Changes): Promise<void> {
+    if (await this.#tryCreateTogether(left)) return;
+    const { objects, volumes, services } = left;
     const stage = objects.length > 0 ? objects : volumes;
     for (const changes of Map.groupBy(stage, ({ kind, name }) => `${kind} ${name}`).values())
       await this.#writeObject(changes);
@@ -225,11 +229,26 @@ class Deployment {
     await this.#options.takeOver?.();
     if (this.#early.size > 0) return await this.#runHooks(services);
     if (this.#options.takeOver !== undefined) return await this.#writeServices(services);
-    const waits = !this.#options.isDetached;
     await this.#writeInOrder(services, (changes) => this.#writeServices(changes), {
-      // Managers hold tasks back until their dependencies have started.
-      isAwaited: (_, condition) => waits && condition !== "started",
+      isAwaited: (_, condition) => this.#isAwaited(condition),
     });
+  }
+
+  /** Managers hold tasks back until their dependencies have started. */
+  #isAwaited(condition: DependencyCondition): boolean {
+    return !this.#options.isDetached && condition !== "started";
+  }
+
+  /** Returns false, with nothing changed, unless the next changes are several creations that fit in one transaction. */
+  async #tryCreateTogether(left: Changes): Promise<boolean> {
+    // A takeover and hooks have their own order of services.
+    const isOrdinary = this.#options.takeOver === undefined && this.#early.size === 0;
+    const wanted = isOrdinary ? this.#prepared.plan.services.map((step) => step.wanted) : [];
+    const { objects, services } = findJointCreations(left, wanted, ({ dependencies }) =>
+      dependencies.values().some(({ condition }) => this.#isAwaited(condition)),
+    );
+    const steps = [...objects, ...this.#toSteps(services, () => "whole")];
+    return steps.length > 1 && (await this.#lease.tryApply(steps));
   }
 
   /**
@@ -331,10 +350,22 @@ class Deployment {
   /** Makes the changes in one transaction. A service whose change is not whole is written again later. */
   async #writeServices(
     changes: readonly ServiceChange[],
-    extentOf: (change: ServiceChange) => "whole" | "partial" | "staged" = () => "whole",
+    extentOf: (change: ServiceChange) => Extent = () => "whole",
   ): Promise<void> {
+    const steps = this.#toSteps(changes, extentOf);
+    const removedIds = steps.flatMap(({ request }) => request.removeService?.serviceId ?? []);
+    const { client } = this.#context;
+    const leavingIds = this.#options.isDetached ? [] : await withRuns(client, removedIds);
+    await this.#lease.apply(steps);
+    await awaitGone(this.#context, leavingIds);
+  }
+
+  #toSteps(
+    changes: readonly ServiceChange[],
+    extentOf: (change: ServiceChange) => Extent,
+  ): readonly Step[] {
     const { isDetached, isQuiet } = this.#options;
-    const steps = changes.flatMap((change): readonly Step[] => {
+    return changes.flatMap((change): readonly Step[] => {
       if (change.kind === "remove" && change.isRepeated) return [];
       const own = toSteps(change, extentOf(change) === "staged");
       const isFinal = extentOf(change) === "whole" && change.kind !== "release";
@@ -352,10 +383,6 @@ class Deployment {
       };
       return own.map((step) => (step === own.at(-1) ? { ...step, isFinal, onApplied } : step));
     });
-    const removedIds = steps.flatMap(({ request }) => request.removeService?.serviceId ?? []);
-    const leavingIds = isDetached ? [] : await withRuns(this.#context.client, removedIds);
-    await this.#lease.apply(steps);
-    await awaitGone(this.#context, leavingIds);
   }
 
   async #await(names: ReadonlySet<string>, isTolerated: (name: string) => boolean): Promise<void> {
@@ -376,12 +403,15 @@ class Deployment {
   }
 
   async #planAgain(): Promise<void> {
+    await this.#planWith((await loadSnapshot(this.#context, this.#prepared.plan.stack)).present);
+  }
+
+  async #planWith(present: Present, accepted?: Prepared): Promise<void> {
     const { input, compose } = this.#prepared;
-    const present = await loadPresent(this.#context, input.stack.name);
     // Warnings were shown with the first plan.
     const quiet = { ...this.#context, report: () => undefined };
     try {
-      this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
+      this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true, accepted);
       // Services that were new together in the first plan can now look like a writer that joins another.
       const losses =
         this.#prepared.risks?.filter(({ risk = "" }) => /^(?:drop|revert|clear):/.test(risk)) ?? [];

@@ -5,9 +5,10 @@ import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { findRecord, putRecord, removeRecord } from "@swarmkit/proto/records";
 import type { ApplyChangesResponse, DeepPartial, DeploymentReport } from "@swarmkit/proto/types";
-import { deploymentLeaseMs, noDeployment } from "@swarmkit/spec/deployments";
+import { type DeploymentRecord, deploymentLeaseMs, noDeployment } from "@swarmkit/spec/deployments";
 import { nameSome } from "@swarmkit/spec/parse";
 import { deploymentRecords } from "@swarmkit/spec/records";
+import { findRecord as findInState } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
 import { hasStatus, isOutOfSequence } from "../../client/rpc-error.ts";
@@ -16,6 +17,7 @@ import type { CommandContext } from "../../operations/command/context.ts";
 import { RetryBudget } from "../../operations/retry-budget.ts";
 import { expectSpec, tryTransaction } from "../../operations/transaction.ts";
 import { byName } from "../present.ts";
+import type { StackSnapshot } from "../snapshot.ts";
 import { applyOneByOne, type Step } from "./steps.ts";
 
 const renewalMs = deploymentLeaseMs / 4;
@@ -118,8 +120,17 @@ export class DeploymentLease {
 
   /** Throws CliError if a newer deployment or `stack rm` has superseded this one. */
   async check(): Promise<void> {
+    const { stack } = this.#identity;
+    this.#checkRecord((await findRecord(this.#context.client, deploymentRecords, stack))?.record);
+  }
+
+  /** Like `check`, for the moment at which the snapshot was taken. */
+  checkIn({ records, stack }: StackSnapshot): void {
+    this.#checkRecord(findInState(records, deploymentRecords, stack));
+  }
+
+  #checkRecord(record: DeploymentRecord | undefined): void {
     const { cause, digest, stack } = this.#identity;
-    const { record } = (await findRecord(this.#context.client, deploymentRecords, stack)) ?? {};
     const isRemoved = record === undefined || record.cause === "remove";
     if (record?.digest === digest || (isRemoved && cause === "remove")) return;
     throw new CliError("conflict", {

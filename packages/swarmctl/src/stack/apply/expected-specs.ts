@@ -51,9 +51,12 @@ export class ExpectedSpecs {
       if (change.kind === "remove") this.#removed.add(change.service.id);
     const current = byName(present.services);
     this.#leased ??= new Map(current);
-    const changed = writes
-      .map(nameOf)
-      .filter((name) => !this.#isExpected(name, current.get(name), this.#planned.get(name) ?? []));
+    // A transaction may have created a service together with the objects that its plan had placeholders for.
+    const changed = writes.map(nameOf).filter((name) => {
+      const [service, planned = []] = [current.get(name), this.#planned.get(name)];
+      if (this.#isExpected(name, service, planned)) return false;
+      return !this.#isExpected(name, service, resolvePlaceholders(planned, present));
+    });
     if (changed.length === 0) return undefined;
     const concurrent = await this.#loadConcurrent(client, present);
     return changed.find((name) =>

@@ -1,8 +1,8 @@
 // Builds a plan that can be applied in full, or reports every reason why it cannot.
 
+import { isDeepStrictEqual } from "node:util";
 import type { Problems } from "@swarmkit/spec/compose";
 import { CliError } from "../../base/errors.ts";
-import { hasUserRole } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Adoption } from "../adopt/adoption.ts";
 import type { OwnFilesReview } from "../adopt/own-files.ts";
@@ -17,7 +17,7 @@ import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkPlan, checkPorts } from "./check-plan.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { reportProblems } from "./report-problems.ts";
-import { type Consents, validateChanges } from "./validate-changes.ts";
+import { type Consents, listRequests, validateChanges } from "./validate-changes.ts";
 
 export interface Prepared extends Consents {
   readonly compose: Compose;
@@ -35,12 +35,16 @@ export interface Prepared extends Consents {
 const attemptsMax = 10;
 const pauseStepMs = 100;
 
-/** Throws CliError after reporting every problem. Changes nothing. */
+/**
+ * Throws CliError after reporting every problem. Changes nothing. The leader is not asked again about the requests of
+ * `accepted`, an earlier plan whose risks the user has accepted, as long as the stack is unchanged.
+ */
 export async function planAndCheck(
   context: CommandContext,
   compose: Compose,
   first: PlanInput,
   isLenient: boolean,
+  accepted?: Prepared,
 ): Promise<Prepared> {
   const stack = first.stack.name;
   let input = first;
@@ -48,7 +52,7 @@ export async function planAndCheck(
     const plan = planStack(input);
     const prepared = { compose, input, plan, changes: listChanges(plan, input.present) };
     const problems = new compose.Problems();
-    const consents = await findProblems(context, prepared, problems);
+    const consents = await findProblems(context, prepared, problems, accepted);
     // If the stack changed in the meantime, the errors may come from stale state rather than from the files.
     const present = problems.count("error") > 0 ? await loadPresent(context, stack) : input.present;
     if (listVersions(present, stack) === listVersions(input.present, stack)) {
@@ -81,21 +85,31 @@ export async function checkBeforeBuild(
 
 async function findProblems(
   context: CommandContext,
-  { input, plan, changes }: Prepared,
+  prepared: Prepared,
   problems: Problems,
+  accepted: Prepared | undefined,
 ): Promise<Consents> {
+  const { input, plan, changes } = prepared;
   const { stack, present } = input;
   checkOwners(plan, stack, present, problems);
   // Stop at the first group of checks with errors. Later groups would report the same problems again.
   if (problems.count("error") > 0) return {};
-  checkPlan(plan, stack, present, problems, await hasUserRole(context, "deployer"));
+  checkPlan(plan, stack, present, problems, input.isDeployer);
   checkVolumes(plan, stack, present, problems);
   checkPorts(input, problems);
   checkUnpublishedPorts(plan, problems);
   checkReruns(plan, present, problems);
   checkAliases(stack, present, problems);
   if (problems.count("error") > 0) return {};
-  const consents = await validateChanges(context, { ...input, changes, plan }, problems);
+  const isAccepted = accepted && isDeepStrictEqual(identify(accepted), identify(prepared));
+  const consents = isAccepted
+    ? {}
+    : await validateChanges(context, { ...input, changes, plan }, problems);
   if (problems.count("error") === 0) checkPlacement(plan, present, problems);
   return consents;
+}
+
+function identify({ changes, input, plan }: Prepared): unknown {
+  const requests = listRequests({ ...input, changes, plan }).map(({ request }) => request);
+  return [listVersions(input.present, plan.stack), requests];
 }

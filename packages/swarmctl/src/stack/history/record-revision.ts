@@ -1,5 +1,5 @@
 // Keeps a stack's history around a deployment or a rollback.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { GetProjectResponse, ServiceSpec } from "@swarmkit/proto/types";
 import { hasOpenFailure } from "@swarmkit/spec/release-history";
 import {
   isUndecided,
@@ -13,7 +13,8 @@ import { hasStatus, isOutOfSequence, RpcError, skipFailure } from "../../client/
 import type { CommandContext } from "../../operations/command/context.ts";
 import { isNewRevision, writeMessage } from "../../operations/history/messages.ts";
 import { DeploymentLease, type LeaseTerms } from "../apply/deployment-lease.ts";
-import { byName, loadPresent, nameOf, ofStack, type Present } from "../present.ts";
+import { byName, nameOf, ofStack, type Present } from "../present.ts";
+import { loadSnapshot, type StackSnapshot } from "../snapshot.ts";
 import {
   conclude,
   describeDifferences,
@@ -34,11 +35,13 @@ import {
 
 export interface RevisionHooks {
   /** Runs under the lease, before anything changes. */
-  readonly onBegin?: (() => Promise<void>) | undefined;
+  readonly onBegin?: ((project: GetProjectResponse) => Promise<void>) | undefined;
   /** Runs under the lease, after a failure that has left every service as it was. */
   readonly onUndone?: (() => Promise<void>) | undefined;
   /** Receives the number of the revision that describes the change, once or twice. A failure is only a warning. */
-  readonly onRevision?: ((number: number) => Promise<void>) | undefined;
+  readonly onRevision?:
+    | ((number: number, project: GetProjectResponse) => Promise<void>)
+    | undefined;
   /** Runs under the lease, after a success has been recorded. */
   readonly onEnd?: () => void;
 }
@@ -53,10 +56,7 @@ export interface Change extends LeaseTerms, RevisionHooks {
 }
 
 /** With the swarm and the history as the change has found them. */
-interface Started extends Change {
-  readonly present: Present;
-  readonly history: readonly StackRevision[];
-}
+interface Started extends Change, StackSnapshot {}
 
 /** After any other error, the stack may belong to another deployment, or the managers may be unreachable. */
 const errorOutcomes: Partial<Record<ErrorKind, RevisionOutcome>> = {
@@ -72,20 +72,13 @@ export async function withRevision(
 ): Promise<void> {
   const lease = new DeploymentLease(context, planned);
   await lease.hold(async () => {
-    await planned.onBegin?.();
-    const [history, present] = await Promise.all([
-      loadStackHistory(context.client, planned.stack),
-      loadPresent(context, planned.stack),
-    ]);
-    const change = {
-      ...planned,
-      history,
-      present,
-      specs: resolvePlaceholders(planned.specs, present),
-    };
+    const snapshot = await loadSnapshot(context, planned.stack);
+    const { present } = snapshot;
+    await planned.onBegin?.(snapshot.project);
+    const change = { ...planned, ...snapshot, specs: resolvePlaceholders(planned.specs, present) };
     const changes = summarize(change);
     // The history must not have the revision of a later deployment.
-    if (changes !== "") await lease.check();
+    if (changes !== "") lease.checkIn(snapshot);
     if (changes !== "") await tolerate(context, recordBefore(context, change, changes));
     try {
       await apply(lease, present);
@@ -107,9 +100,10 @@ async function reportUndone(
   lease: DeploymentLease,
 ): Promise<void> {
   if (onUndone === undefined || context.signal.aborted) return;
-  const specs = specsOf(await loadPresent(context, stack), stack);
+  const snapshot = await loadSnapshot(context, stack);
+  const specs = specsOf(snapshot.present, stack);
   if (describeDifferences(specsOf(present, stack), specs).length > 0) return;
-  await lease.check();
+  lease.checkIn(snapshot);
   await onUndone();
 }
 
@@ -129,8 +123,8 @@ function isCutShort(revision: StackRevision | undefined): boolean {
 export async function recordPromotion(context: CommandContext, stack: string): Promise<void> {
   const { client } = context;
   const record = async (): Promise<void> => {
-    const present = await loadPresent(context, stack);
-    const latest = judgeHistory(await loadStackHistory(client, stack), present, stack).at(-1);
+    const { history, present } = await loadSnapshot(context, stack);
+    const latest = judgeHistory(history, present, stack).at(-1);
     if (latest?.outcome === "deployed")
       await saveRevision({ client, stack, networks: present.networks }, latest);
   };
@@ -159,7 +153,7 @@ async function recordBefore(
     isUnreleased: true,
     specs,
   });
-  await change.onRevision?.(number);
+  await change.onRevision?.(number, change.project);
 }
 
 /** Whether the revision is an unfinished deployment of these specs, which a repeated command continues. */
@@ -211,10 +205,7 @@ async function recordAfter(
 ): Promise<void> {
   const { cause, isDetached, message, stack } = change;
   const { client, now } = context;
-  const [history, present] = await Promise.all([
-    loadStackHistory(client, stack),
-    loadPresent(context, stack),
-  ]);
+  const { history, present, project } = await loadSnapshot(context, stack);
   const target = { client, stack, networks: present.networks };
   const [specs, planned] = [specsOf(present, stack), resolvePlaceholders(change.specs, present)];
   const isUnreleased = hasHeldService(present, stack);
@@ -254,7 +245,7 @@ async function recordAfter(
     // The files match what other commands have made of the stack, and no revision has that yet.
     await add(describeDifferences(latest?.specs ?? [], specs).join("; "));
   }
-  if (number > 0) await change.onRevision?.(number);
+  if (number > 0) await change.onRevision?.(number, project);
 }
 
 /** A revision that was too large to keep cannot be compared. */

@@ -48,11 +48,14 @@ export async function loadStackHistory(
   stack: string,
 ): Promise<readonly StackRevision[]> {
   const stored = await listRecordsOf(client, stackRecords, stack);
-  return stored.map(({ record, resource }) => ({
-    ...record,
-    ...decode(resource.payload),
-    resource,
-  }));
+  return toStackHistory(stored.map(({ resource }) => resource));
+}
+
+/** Returns the revisions, oldest first. */
+export function toStackHistory(resources: readonly Resource[]): readonly StackRevision[] {
+  return resources
+    .map((resource) => ({ ...stackRecords.read(resource), ...decode(resource.payload), resource }))
+    .sort((left, right) => left.number - right.number);
 }
 
 /** Returns the revision's number. Throws RpcError if another client has added a revision since `history` was read. */

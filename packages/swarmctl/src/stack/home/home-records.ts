@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
-import { findRecord, listRecords, listResources, putRecord } from "@swarmkit/proto/records";
+import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
 import type { Resource } from "@swarmkit/proto/types";
 import {
   directoryRecords,
@@ -72,10 +72,8 @@ export async function confirmCopies(
   }
 }
 
-/** Returns the homes of all stacks, for a `SwarmState`. */
-export function listHomes({ client }: CommandContext): Promise<readonly Resource[]> {
-  return listResources(client, [homeRecords]);
-}
+/** Selects the homes of all stacks, for a `SwarmState`. */
+export const homePrefix: string = homeRecords.namePrefix;
 
 /** Returns the records as they will be once the deployment has recorded its home. */
 export function withHome(

@@ -12,6 +12,7 @@ import {
 import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { stackOf } from "@swarmkit/spec/stack";
+import { findRecord } from "@swarmkit/spec/swarm-state";
 import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { hasUserRole } from "../../operations/caller-rights.ts";
@@ -20,7 +21,8 @@ import { findNode } from "../../operations/find-object.ts";
 import type { Risk } from "../../operations/risks.ts";
 import type { Message } from "../../view-model/steps.ts";
 import type { StackFiles } from "../load/load-files.ts";
-import { loadPresent, nameOf, ofStack } from "../present.ts";
+import { nameOf, ofStack } from "../present.ts";
+import type { StackSnapshot } from "../snapshot.ts";
 import { describeEmptyStart } from "./check-checkout.ts";
 import { checkHome } from "./check-home.ts";
 import {
@@ -50,6 +52,8 @@ interface Place {
 
 export interface HomeOptions {
   readonly files: StackFiles;
+  /** Has the records of the homes. */
+  readonly snapshot: StackSnapshot;
   readonly isLenient: boolean;
   /** Stored files have no checkout that a user could mistake for the home. */
   readonly isStored: boolean;
@@ -83,10 +87,10 @@ export async function placeStack(
 ): Promise<PlacedStack> {
   const homeless = { stack, home: {}, notes: [], recordHome: () => Promise.resolve() };
   const relative = listRelativeMounts(context, options.files, stack);
-  const stored = await loadHome(context, stack.name);
+  const { present, records } = options.snapshot;
+  const stored = findRecord(records, homeRecords, stack.name);
   if (relative.length === 0 && stored === undefined && options.adopted === undefined)
     return homeless;
-  const present = await loadPresent(context, stack.name);
   const state = await loadStackState(context, stack.name, present);
   const data = listStackData(state, stack.name);
   const local = findLocalRoots(context, options.files);

@@ -1,3 +1,4 @@
+import { getCodec } from "@swarmkit/proto";
 import { tagRecords } from "@swarmkit/spec/images";
 import { listMembers } from "@swarmkit/spec/pods";
 import { describe, expect, test } from "vitest";
@@ -5,6 +6,7 @@ import { RpcError } from "../../client/rpc-error.ts";
 import { aService } from "../../testing/builders.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { type Run, runSwarmctl } from "../../testing/run-swarmctl.ts";
+import { listing } from "../../testing/small-backups.ts";
 
 /** The database runs a version that its registry has resolved; the file has a typo in the tag. */
 async function run(words: string, more = "", key = "db"): Promise<Run> {
@@ -91,9 +93,7 @@ describe("without registry lookups", () => {
       ]),
       handlers: {
         ...fakeCluster({ services: [aService("shop_db", { spec })] }),
-        ListResources: ({ filters }) => ({
-          resources: filters?.names.includes(annotations.name) ? [{ annotations }] : [],
-        }),
+        ...listing([getCodec("Resource").create({ annotations, kind: tagRecords.kind })]),
         ResolveImage: () => ({ image: `swarm.localhost/db:1@${digest}` }),
       },
     });

@@ -25,7 +25,7 @@ export interface ImageFlags {
   readonly withRegistryAuth?: boolean | undefined;
 }
 
-interface Lookup {
+interface Lookup extends Pick<ImageValues, "records"> {
   readonly when: ImageLookup;
   readonly withRegistryAuth: boolean;
   /** Repositories from which the stack's services have resolved images before. */
@@ -33,7 +33,7 @@ interface Lookup {
   readonly kept: KeptImages;
 }
 
-interface ImageFacts {
+interface ImageFacts extends Pick<ImageValues, "records"> {
   readonly flags: ImageFlags;
   readonly present: ReadonlyMap<string, Service>;
   readonly kept: KeptImages;
@@ -46,11 +46,12 @@ export const lookupsMax = 8;
 export async function findImages(
   context: CommandContext,
   services: readonly StackService[],
-  { flags, kept, present }: ImageFacts,
+  { flags, kept, present, records }: ImageFacts,
 ): Promise<ReadonlyMap<string, ImageChange["apply"]>> {
   const images = [...present.values()].map(({ spec }) => spec.task.container?.image ?? "");
   const lookup: Lookup = {
     when: chooseLookup(flags),
+    records,
     withRegistryAuth: flags.withRegistryAuth === true,
     repositories: new Set(images.filter((image) => image.includes("@")).map(repositoryOf)),
     // Either flag overrides the services' setting.
@@ -94,7 +95,7 @@ async function findImage(
   context: CommandContext,
   part: StackService,
   service: Service | undefined,
-  { when, withRegistryAuth, repositories, kept }: Lookup,
+  { when, withRegistryAuth, repositories, kept, records }: Lookup,
 ): Promise<ImageChange["apply"]> {
   const { spec, isAlwaysPulled, refreshAfterMs } = part;
   const name = spec.task?.container?.image ?? "";
@@ -114,6 +115,7 @@ async function findImage(
     ...(keeps && !mayBePushed ? {} : { image: name }),
     stack: spec.annotations?.labels?.[stackLabel],
     noResolveImage: !isLookedUp,
+    records,
     isLocal,
     withRegistryAuth,
     mayBeMissing: when === "never" || isLocal,

@@ -1,17 +1,17 @@
 // Finds the digests that a deployment keeps, and tells the user about the tags that have moved.
 
-import { listRecords } from "@swarmkit/proto/records";
-import type { ClusterSpec, DeepPartial, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { ResourceFilter } from "@swarmkit/proto/records";
+import type { DeepPartial, Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { Stack, StackService } from "@swarmkit/spec/compose";
 import { keepDigestRow, readSetting } from "@swarmkit/spec/defaults";
 import { findKeptImage, isPushedImage, toRemovedImages } from "@swarmkit/spec/images";
 import { unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { listParts } from "@swarmkit/spec/pods";
+import { findResources } from "@swarmkit/spec/swarm-state";
 import { formatAction } from "@swarmkit/spec/text";
-import { ignoring } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
-import type { CommandContext } from "../../operations/command/context.ts";
 import type { ImageChange, ImageValues } from "../../operations/service/find-image-change.ts";
+import type { StackSnapshot } from "../snapshot.ts";
 
 /** By the name of a service or of a pod's part, the image to run in place of the tag in the file. */
 export type KeptImages = ReadonlyMap<string, KeptImage>;
@@ -22,13 +22,19 @@ interface KeptImage {
   readonly owner: string;
 }
 
-/** `present` is unfolded. */
-export async function findKeptImages(
-  context: CommandContext,
+export function removedServiceFilter(stack: string): ResourceFilter {
+  return {
+    namePrefixes: [unmountedRecords.namePrefix],
+    labels: unmountedRecords.toLabels({ stack }),
+  };
+}
+
+/** `snapshot` has the records of `removedServiceFilter`, and `present` is unfolded. */
+export function findKeptImages(
+  { present: { cluster }, records }: StackSnapshot,
   stack: Stack,
   present: ReadonlyMap<string, Service>,
-  cluster: ClusterSpec | undefined,
-): Promise<KeptImages> {
+): KeptImages {
   const parts = stack.services
     .filter(({ spec }) => {
       const labels = (spec.annotations?.labels ?? {}) as Record<string, string>;
@@ -36,23 +42,14 @@ export async function findKeptImages(
     })
     .flatMap((it) => listParts(it).map(({ service }) => ({ ...service, owner: it.name })));
   const hasNew = parts.some(({ name }) => !present.has(name));
-  const removed = hasNew ? await loadRemovedImages(context, stack.name) : new Map<string, string>();
+  const unmounted = hasNew ? findResources(records, unmountedRecords) : [];
+  const removed = toRemovedImages(unmounted.map((it) => ({ record: unmountedRecords.read(it) })));
   return new Map(
     parts.flatMap(({ name, owner, spec }) => {
       const image = findKeptImage(name, imageOf(spec), { present, removed });
       return image === undefined ? [] : [[name, { image, owner }] as const];
     }),
   );
-}
-
-async function loadRemovedImages(
-  { client }: CommandContext,
-  stack: string,
-): Promise<ReadonlyMap<string, string>> {
-  const records = await listRecords(client, unmountedRecords, { fields: { stack } }).catch(
-    ignoring("UNIMPLEMENTED"),
-  );
-  return toRemovedImages(records ?? []);
 }
 
 /** Looks the tag up only to tell the user what the service is missing, because "up to date" would mislead. */

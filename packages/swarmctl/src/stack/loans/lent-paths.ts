@@ -1,7 +1,7 @@
 // Keeps swarmctl out of the local directories that deployers can write to, where a link could redirect it to the user's
 // own files. The absence of a link would prove nothing, because a running container can plant one after the check.
 
-import { listResources } from "@swarmkit/proto/records";
+import { type ResourceFilter, selectResources } from "@swarmkit/proto/records";
 import type { Resource } from "@swarmkit/proto/types";
 import { isWithin } from "@swarmkit/spec/directories";
 import {
@@ -20,27 +20,38 @@ import { CliError } from "../../base/errors.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findSelf } from "../home/find-self.ts";
-import { listHomes } from "../home/home-records.ts";
+import { homePrefix } from "../home/home-records.ts";
+import type { StackSnapshot } from "../snapshot.ts";
 
 export interface LentPath extends Loan {
   readonly real: string;
 }
 
-/** Returns the loans and the homes of all stacks. */
-export async function loadLoanRecords(context: CommandContext): Promise<readonly Resource[]> {
-  const prefixes = hostUseKinds.map((kind) => ({
-    namePrefix: `${claimRecords.namePrefix}${kind}/`,
-  }));
-  return (await Promise.all([listResources(context.client, prefixes), listHomes(context)])).flat();
+/** Selects the loans and the homes of all stacks. */
+export const loanFilter: ResourceFilter = {
+  namePrefixes: [...hostUseKinds.map((kind) => `${claimRecords.namePrefix}${kind}/`), homePrefix],
+};
+
+export function loadLoanRecords({ client }: CommandContext): Promise<readonly Resource[]> {
+  return selectResources(client, loanFilter);
 }
 
-/** A machine that is not recognized as a node may still be any of them. A loan that gives root leaves nothing to protect. */
-export async function listLentPaths(context: CommandContext): Promise<readonly LentPath[]> {
-  const resource = (await loadLoanRecords(context).catch(ignoring("UNIMPLEMENTED"))) ?? [];
-  const records = toSwarmState({ resource });
+/**
+ * A machine that is not recognized as a node may still be any of them. A loan that gives root leaves nothing to protect.
+ * `snapshot` must have the records of `loanFilter`.
+ */
+export async function listLentPaths(
+  context: CommandContext,
+  snapshot?: StackSnapshot,
+): Promise<readonly LentPath[]> {
+  const records =
+    snapshot?.records ??
+    toSwarmState({
+      resource: (await loadLoanRecords(context).catch(ignoring("UNIMPLEMENTED"))) ?? [],
+    });
   const loans = listLoans(records).filter((it) => admitsLinks(it) && !givesRoot(records, it));
   if (loans.length === 0) return [];
-  const { nodes } = await context.client.call("ListNodes", {});
+  const { nodes } = snapshot?.present ?? (await context.client.call("ListNodes", {}));
   const [state, self] = [toSwarmState({ node: nodes }), await findSelf(context, nodes)];
   return await Promise.all(
     loans

@@ -44,6 +44,8 @@ export interface PlanInput
   readonly comparisons: Comparisons;
   /** The files are the stored ones of a revision that the user has chosen. */
   readonly isRedeployment?: boolean;
+  /** Whether the user sees only the objects of some stacks. */
+  readonly isDeployer?: boolean;
   /** The state is a viewer's. */
   readonly isRedacted?: boolean;
 }

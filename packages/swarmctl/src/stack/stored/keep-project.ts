@@ -149,9 +149,9 @@ export function storeWithDeployment(
   let isSaved = false;
   return {
     // A colleague who finishes an interrupted deployment must use the same values.
-    async onBegin() {
+    async onBegin(stored) {
       if (base) await checkBase(client, stack, base);
-      const touched = await findTouched(context, stack, project);
+      const touched = findTouched(stored, stack, project);
       written = supplied.filter((it) => {
         const old = touched.has(keyOf(it)) ? undefined : known.get(keyOf(it));
         // An administrator confirms a deployer's value by repeating it.
@@ -176,8 +176,8 @@ export function storeWithDeployment(
     },
     onRevision:
       files &&
-      (async (revision) => {
-        await saveFiles(context, stack, revision, files, base?.digest);
+      (async (revision, stored) => {
+        await saveFiles(context, { stack, revision, stored }, files, base?.digest);
         isSaved = true;
       }),
     // A checkout still has its files, but the page would now discard its draft.
@@ -196,12 +196,11 @@ export function storeWithDeployment(
  * Returns the keys of the variables that were changed during the build or a question. Throws CliError unless the
  * checkout has its own values for them, which the leader can judge.
  */
-async function findTouched(
-  { client }: CommandContext,
+function findTouched(
+  { variables }: GetProjectResponse,
   stack: string,
   { known, supplied }: ProjectPlan,
-): Promise<ReadonlySet<string>> {
-  const { variables } = await findStoredProject(client, stack);
+): ReadonlySet<string> {
   const toStamps = (all: readonly ProjectVariable[]): ReadonlyMap<string, string> =>
     new Map(all.map((it) => [keyOf(it), `${toMs(it.updatedAt)} ${it.author}`]));
   const [before, after] = [toStamps(known), toStamps(variables)];
@@ -229,7 +228,10 @@ export async function storeWithRollback(
   const history = (await listRecordsOf(context.client, stackRecords, stack)).map((it) => it.record);
   tellNewerVariables(context, project, findDeployedMs(project, history, revision));
   const { data, version } = await context.client.call("RevealProject", { stack, revision });
-  return { onRevision: (next) => saveFiles(context, stack, next, { data, limit: version?.limit }) };
+  const files = { data, limit: version?.limit };
+  return {
+    onRevision: (next, stored) => saveFiles(context, { stack, revision: next, stored }, files),
+  };
 }
 
 /** For a rollback to a version that was deployed at `sinceMs`. */

@@ -14,6 +14,7 @@ import {
 import { revisionFlag } from "../../operations/history/revision-flag.ts";
 import type { ProjectEdits } from "../../view-model/areas/project.ts";
 import { reportProblems } from "../check/report-problems.ts";
+import { loadFirstSnapshot } from "../first-snapshot.ts";
 import type { FileFlags } from "../load/file-flags.ts";
 import { loadData, loadSeccompProfiles } from "../load/load-data.ts";
 import {
@@ -25,16 +26,16 @@ import {
 } from "../load/load-files.ts";
 import { uploadBinds } from "../load/upload-binds.ts";
 import { guardFiles } from "../loans/guard-files.ts";
-import { listLentPaths } from "../loans/lent-paths.ts";
+import { type LentPath, listLentPaths } from "../loans/lent-paths.ts";
 import { unfoldStack } from "../plan/pod-parts.ts";
 import { chooseStack } from "../project/find-project.ts";
+import type { StackSnapshot } from "../snapshot.ts";
 import { checkEdits } from "./check-edits.ts";
 import { checkBase, editFiles, editVariables, loadBaseFiles } from "./edit-project.ts";
 import { withoutBuildSecrets } from "./kept-parts.ts";
 import { type Authority, limitRights } from "./limit-rights.ts";
 import { describeOutdated, loadStoredFiles, type StoredFiles } from "./project-files.ts";
 import { confineToFiles, RecordedFiles, toFileFlags } from "./project-sources.ts";
-import { findStoredProject } from "./variables.ts";
 
 export interface StoredFlags {
   readonly stored: boolean;
@@ -76,6 +77,8 @@ export interface OpenProject<Flags extends SourceFlags = SourceFlags> {
   readonly changed: readonly ProjectVariable[];
   readonly recorded: RecordedFiles;
   readonly authority: Authority | undefined;
+  /** Read with the user's own rights. Undefined if the stack's name was not known before the files were loaded. */
+  readonly snapshot: StackSnapshot | undefined;
 }
 
 /** These would take something from this machine. */
@@ -98,10 +101,8 @@ export async function openProject<Flags extends SourceFlags>(
   const { flags, name, stored } = await chooseSource(given, givenFlags, givenName);
   const recorded = new RecordedFiles(stored ? confineToFiles(given, stored.project) : given);
   const stack = name ?? (await findName(recorded.context, flags));
-  const [variables, lent] = await Promise.all([
-    revealVariables(given, stack),
-    stored ? [] : listLentPaths(given),
-  ]).catch(async (error: Error) => {
+  const loading = loadSwarmFacts(given, stack, stored === undefined);
+  const { lent, snapshot, variables } = await loading.catch(async (error: Error) => {
     // Invalid files have their own exit code, even without a manager.
     await loadStackFiles(recorded.context, flags, stack).catch((invalid: unknown) => {
       given.report({ kind: "warning", text: `the stored variables are unknown: ${error.message}` });
@@ -124,7 +125,17 @@ export async function openProject<Flags extends SourceFlags>(
   checkImages(files.loaded, flags, stored);
   const authority = findAuthority(files.loaded, stored, flags.edits !== undefined);
   const limited = limitRights(context, authority);
-  return { context: limited, flags, files, stored, variables, changed, recorded, authority };
+  return {
+    context: limited,
+    flags,
+    files,
+    stored,
+    variables,
+    changed,
+    recorded,
+    authority,
+    snapshot,
+  };
 }
 
 /** Returns the files that a deployment from the checkout would store. */
@@ -214,14 +225,30 @@ async function findName(context: CommandContext, flags: SourceFlags): Promise<st
   return (await carryOut(loading, (path) => readText(context, path))) || undefined;
 }
 
-/** Asks first whether there are any, because revealing them is audited. */
+interface SwarmFacts extends Pick<OpenProject, "snapshot" | "variables"> {
+  readonly lent: readonly LentPath[];
+}
+
+async function loadSwarmFacts(
+  context: CommandContext,
+  stack: string | undefined,
+  isCheckout: boolean,
+): Promise<SwarmFacts> {
+  const snapshot = stack === undefined ? undefined : await loadFirstSnapshot(context, stack);
+  const [variables, lent] = await Promise.all([
+    revealVariables(context, snapshot),
+    isCheckout ? listLentPaths(context, snapshot) : [],
+  ]);
+  return { lent, snapshot, variables };
+}
+
+/** Makes no request unless there are any, because revealing them is audited. */
 async function revealVariables(
   { client }: CommandContext,
-  stack: string | undefined,
+  snapshot: StackSnapshot | undefined,
 ): Promise<readonly ProjectVariable[]> {
-  if (stack === undefined) return [];
-  if ((await findStoredProject(client, stack)).variables.length === 0) return [];
-  return (await client.call("RevealProject", { stack })).variables;
+  if (snapshot === undefined || snapshot.project.variables.length === 0) return [];
+  return (await client.call("RevealProject", { stack: snapshot.stack })).variables;
 }
 
 /** An image's name chooses the registry credentials that the service gets, and the tag that a build overwrites. */

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { getCodec } from "@swarmkit/proto";
-import type { ProjectFiles, ProjectVersion } from "@swarmkit/proto/types";
+import type { GetProjectResponse, ProjectFiles, ProjectVersion } from "@swarmkit/proto/types";
 import { projectFilesBytesMax } from "@swarmkit/spec/deployments";
 import { CliError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
@@ -11,7 +11,7 @@ import { ignoring } from "../../client/rpc-error.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { limitRights } from "./limit-rights.ts";
-import { findStoredProject, unsupported } from "./variables.ts";
+import { unsupported } from "./variables.ts";
 
 const expandedBytesMax = 8 * 2 ** 20;
 
@@ -80,18 +80,24 @@ export interface PackedFiles extends Pick<ProjectVersion, "limit"> {
   readonly data: Uint8Array;
 }
 
+interface SaveTarget {
+  readonly stack: string;
+  readonly revision: number;
+  /** Shows whether the revision has these files already. */
+  readonly stored: GetProjectResponse;
+}
+
 /**
  * Files that came from the swarm keep their limit, or an administrator's deployment would make them trusted. With
  * `baseDigest`, the leader refuses to replace any other files.
  */
 export async function saveFiles(
   context: CommandContext,
-  stack: string,
-  revision: number,
+  { revision, stack, stored }: SaveTarget,
   { data, limit }: PackedFiles,
   baseDigest?: string,
 ): Promise<void> {
-  const current = (await findStoredProject(context.client, stack)).versions.at(-1);
+  const current = stored.versions.at(-1);
   const digest = createHash("sha256").update(Buffer.from(data).toString("base64")).digest("hex");
   const isSaved = current?.revision === revision && current.digest === `sha256:${digest}`;
   if (isSaved && (current.limit === undefined || limit !== undefined)) return;
