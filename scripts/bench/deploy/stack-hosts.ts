@@ -2,21 +2,40 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { runOrThrow } from "../../lib/base/run.ts";
 import { callEngine } from "../../lib/engine/engine-api.ts";
 import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
 import type { GoEngine } from "../../lib/hosts/go-engine.ts";
 import { ensureTestImage } from "../../lib/images/test-image.ts";
+import { toSwarmctlCommand } from "../../lib/swarm/local-swarm.ts";
 import { until } from "../everyday/cluster.ts";
 import { readStartTimes } from "../everyday/start-times.ts";
+import { countRequests } from "./relays.ts";
+import { openSshLink, type SshLink } from "./ssh-link.ts";
 
 export type Program = "swarmd" | "Docker";
-export type NetworkAge = "new" | "existing";
+/** A new or an existing network through the local socket, or a new one through SSH. */
+export type Scenario = "new" | "existing" | "ssh";
+
+/** From the start of the CLI. */
+export interface Timing {
+  /** Until the last container has started, according to its engine. */
+  readonly runningMs: number;
+  readonly exitMs: number;
+}
+
+interface Shape {
+  readonly mode: object;
+  readonly back: object;
+  readonly perHost: number;
+}
 
 export const replicas = 6;
 /** Polling takes CPU time from the deployment, and the result does not depend on it. */
 const pollMs = 400;
 /** Lets the background work of the previous step finish, on either side. */
 const settleMs = 700;
+const onNewNetwork: Shape = { mode: { replicas }, back: {}, perHost: replicas / 2 };
 
 export class StackHosts {
   readonly hosts: ContainerHosts;
@@ -24,6 +43,7 @@ export class StackHosts {
   readonly #signal: AbortSignal;
   /** An image ID. Given a tag, Docker's swarm mode would contact the registry before it starts each task. */
   #image = "";
+  #link: SshLink | undefined;
 
   private constructor(program: Program, hosts: ContainerHosts, signal: AbortSignal) {
     this.#program = program;
@@ -41,19 +61,36 @@ export class StackHosts {
       await started.#prepare();
       return started;
     } catch (error) {
-      await hosts.destroy();
+      await started.destroy();
       throw error;
     }
   }
 
-  /** Returns the milliseconds from the start of the CLI until the last container has started, according to its engine. */
-  async deploy(stack: string, network: NetworkAge): Promise<number> {
-    const back = network === "new" ? {} : { external: true, name: "first_back" };
-    return await this.#deploy(stack, { replicas }, back, replicas / this.#engines.length);
+  async destroy(): Promise<void> {
+    this.#link?.close();
+    await this.hosts.destroy();
+  }
+
+  async deploy(stack: string, scenario: Scenario): Promise<Timing> {
+    const back = scenario === "existing" ? { external: true, name: "first_back" } : {};
+    // Docker's CLI finds its socket on the server by itself.
+    const remote = `${this.#link?.url}${this.#program === "Docker" ? "" : this.#socket}`;
+    const url = scenario === "ssh" ? remote : `unix://${this.#socket}`;
+    return await this.#deploy(stack, { ...onNewNetwork, back }, url);
+  }
+
+  /** Counts the requests of a deployment on a new network. */
+  async countRequests(): Promise<number> {
+    const path = join(this.hosts.local.directory, "counted.sock");
+    const count = await countRequests({ path, target: this.#socket }, () =>
+      this.#deploy("counted", onNewNetwork, `unix://${path}`),
+    );
+    await this.remove(["counted"]);
+    return count;
   }
 
   async remove(stacks: readonly string[]): Promise<void> {
-    await this.#cli("stack", "rm", ...stacks);
+    await this.#cli(`unix://${this.#socket}`, ["stack", "rm", ...stacks]);
     for (const engine of this.#engines) {
       await until(`the removal of ${stacks.join(" and ")}`, this.#signal, async () => {
         const left =
@@ -67,6 +104,13 @@ export class StackHosts {
     return [...this.hosts.engines.values()];
   }
 
+  get #socket(): string {
+    const { hosts } = this;
+    return this.#program === "Docker"
+      ? hosts.engine("one").socketPath
+      : hosts.local.manager.controlSocket;
+  }
+
   async #prepare(): Promise<void> {
     const one = this.hosts.engine("one");
     if (this.#program === "Docker") {
@@ -78,11 +122,13 @@ export class StackHosts {
     const archive = join(one.path, "image.tar");
     await one.docker("save", "--output", archive, this.#image);
     await this.hosts.engine("two").docker("load", "--input", archive);
+    this.#link = await openSshLink(join(this.hosts.local.directory, "ssh"), one.socketPath);
     // This stack keeps the existing network on both hosts.
-    await this.#deploy("first", { mode: "global" }, {}, 1);
+    const global = { mode: { mode: "global" }, back: {}, perHost: 1 };
+    await this.#deploy("first", global, `unix://${this.#socket}`);
   }
 
-  async #deploy(stack: string, mode: object, back: object, perHost: number): Promise<number> {
+  async #deploy(stack: string, { back, mode, perHost }: Shape, url: string): Promise<Timing> {
     // Docker's virtual IPs require IPVS, which some kernels lack.
     const deploy = { ...mode, endpoint_mode: "dnsrr" };
     const services = { web: { image: this.#image, networks: ["back"], deploy } };
@@ -90,7 +136,17 @@ export class StackHosts {
     writeFileSync(file, JSON.stringify({ services, networks: { back } }));
     await pause(settleMs);
     const startMs = Date.now();
-    await this.#cli("stack", "deploy", "--detach", "--resolve-image", "never", "-c", file, stack);
+    await this.#cli(url, [
+      "stack",
+      "deploy",
+      "--detach",
+      "--resolve-image",
+      "never",
+      "-c",
+      file,
+      stack,
+    ]);
+    const exitMs = Date.now() - startMs;
     const startTimes = this.#engines.map(async (engine) => {
       let times: readonly number[] = [];
       await until(`${perHost} tasks of ${stack} on ${engine.name}`, this.#signal, async () => {
@@ -103,12 +159,16 @@ export class StackHosts {
         throw new Error(`the tasks of ${stack} have failed, or are not spread evenly`);
       return times;
     });
-    return Math.max(...(await Promise.all(startTimes)).flat()) - startMs;
+    return { runningMs: Math.max(...(await Promise.all(startTimes)).flat()) - startMs, exitMs };
   }
 
-  async #cli(...words: readonly string[]): Promise<void> {
-    if (this.#program === "Docker") await this.hosts.engine("one").docker(...words);
-    else await this.hosts.local.mustCtl(...words);
+  async #cli(url: string, command: readonly string[]): Promise<void> {
+    const line = ["--host", url, ...command];
+    const [program, { environment, words }] =
+      this.#program === "Docker"
+        ? ["docker", { words: line, environment: process.env }]
+        : [process.execPath, toSwarmctlCommand(line)];
+    await runOrThrow(program, words, { environment: { ...environment, PATH: this.#link?.path } });
   }
 }
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { runOrThrow } from "../base/run.ts";
 
 const sshd = "/usr/sbin/sshd";
-const sshPort = 2222;
+export const sshPort = 2222;
 
 /**
  * Creates the hosts in `dir`, each with its additional sshd options. Returns an environment in which `ssh` reaches
@@ -66,6 +66,7 @@ export async function makeSshHosts(
 export async function startSshServer(
   dir: string,
   { address, launcher }: { readonly address: string; readonly launcher: readonly string[] },
+  serverSettings: readonly string[] = [],
 ): Promise<ChildProcess> {
   await makeSshHosts(dir, { target: [] });
   const path = join(dir, "ssh_config");
@@ -86,6 +87,7 @@ export async function startSshServer(
     "-f",
     join(dir, "sshd_config"),
     ...listen,
+    ...serverSettings.flatMap((setting) => ["-o", setting]),
   ];
   return spawn(program, words, { stdio: "ignore" });
 }
