@@ -10,7 +10,7 @@
 # so the order of the stages matters. No stage up to that target may use RUN, because the local base
 # image has a shell but almost no commands. See docs/inside/decisions/0003-images-without-a-registry.md.
 
-# Any image that provides Node 26 as `node`, /usr/bin/env and /bin/sh.
+# Any image that provides Node 26.4 or later as `node`, /usr/bin/env and /bin/sh. Overlay networks need one with glibc.
 ARG BASE=node:26-bookworm-slim
 
 FROM ${BASE} AS runtime

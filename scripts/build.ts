@@ -91,6 +91,8 @@ interface ProgramRecord {
    * creation.
    */
   readonly keepNames: boolean;
+  /** The oldest minor version of Node that has every API that the program uses. */
+  readonly nodeMinor: number;
 }
 
 const programs: readonly ProgramRecord[] = [
@@ -100,6 +102,8 @@ const programs: readonly ProgramRecord[] = [
     nodeOptions: swarmdOptions,
     // Keeps stack traces and profiles readable.
     keepNames: true,
+    // For `net.BoundSocket`.
+    nodeMinor: 4,
   },
   {
     name: "swarmctl",
@@ -107,6 +111,7 @@ const programs: readonly ProgramRecord[] = [
     nodeOptions: swarmctlOptions,
     // Every command reads the whole bundle, and identifiers make up a sixteenth of its size.
     keepNames: false,
+    nodeMinor: 0,
   },
 ];
 
@@ -129,9 +134,16 @@ function startByShell({ name, nodeOptions }: ProgramRecord): string {
 }
 
 /** A version check that old releases of Node can parse, unlike the rest of the bundle. */
-function refuseOldNode({ name }: ProgramRecord): string {
-  const message = `${name}: error: Node " + process.versions.node + " is too old: use Node ${nodeMajor} or later\\n`;
-  return `if (parseInt(process.versions.node) < ${nodeMajor}) { process.stderr.write("${message}"); process.exit(1); }`;
+function refuseOldNode(program: ProgramRecord): string {
+  const oldest = formatOldestNode(program);
+  const message = `${program.name}: error: Node " + process.versions.node + " is too old: use Node ${oldest} or later\\n`;
+  const running =
+    'parseInt(process.versions.node) * 1000 + parseInt(process.versions.node.split(".")[1])';
+  return `if (${running} < ${nodeMajor * 1000 + program.nodeMinor}) { process.stderr.write("${message}"); process.exit(1); }`;
+}
+
+function formatOldestNode({ nodeMinor }: ProgramRecord): string {
+  return nodeMinor === 0 ? String(nodeMajor) : `${nodeMajor}.${nodeMinor}`;
 }
 
 const common = {
@@ -257,7 +269,7 @@ function writeManifest(program: ProgramRecord): void {
     type: "module",
     bin: { [name]: basename(output) },
     files: ["*.cjs", "*.mjs", "*.node"],
-    engines: { node: `>=${nodeMajor}` },
+    engines: { node: `>=${formatOldestNode(program)}` },
   };
   writeFileSync(join(dir, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }

@@ -6,8 +6,7 @@ import {
   nameKoffiFile,
 } from "../../packages/swarmd/src/shell/base/native/load-koffi.ts";
 
-/** `architecture` is Node's name for it. */
-export function nativeModuleOf(architecture: string): string {
+function nativeModuleOf(architecture: string): string {
   return `packages/swarmd/dist/${nameKoffiFile(architecture)}`;
 }
 

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import {
   findSwarmdFunction,
   packagedProgram,
+  refusedUpgradeStatus,
 } from "../../packages/swarmctl/src/hosts/facts/installation-script.ts";
 import {
   exemptFromRestartsScript,
@@ -24,8 +25,8 @@ export interface DebianPackage {
 const prefix = "usr";
 
 /**
- * The postinst script. Restarts swarmd only if the unit starts the package's program, and if its KillMode lets tasks
- * keep running.
+ * The postinst script. Restarts swarmd only if the unit starts the package's program, if its KillMode lets tasks keep
+ * running, and if the new program can serve the node's networks.
  */
 const afterInstall = `#!/bin/sh
 set -e
@@ -43,7 +44,10 @@ fi
 systemctl --quiet is-active swarmd.service || exit 0
 case $(systemctl show --property=KillMode --value swarmd.service) in
   process | none)
-    swarmd prepare-upgrade > /dev/null || true
+    swarmd prepare-upgrade > /dev/null || if [ $? = ${refusedUpgradeStatus} ]; then
+      echo "swarmd is still running the old version. Fix this error, then run: dpkg --configure swarmkit" >&2
+      exit 1
+    fi
     systemctl try-restart swarmd.service
     ;;
   *)

@@ -26,7 +26,7 @@ export async function readHostFiles(
   const programs = [...readPrograms(bundled), ...origin];
   const isShared = ({ path, data }: TreeFile): boolean =>
     programs.some((file) => file.path === path && Buffer.compare(file.data, data) === 0);
-  // Only Node differs between architectures.
+  // Only Node differs between architectures, because every tree has all native modules.
   const tree = withFiles(await readTree(ownArchitecture(), bundled), origin)
     .filter(({ path }) => path !== nodePath)
     .map((file) => ({ ...file, source: isShared(file) ? file.path : `host/${file.path}` }));

@@ -56,7 +56,7 @@ export function makeWindowsPackage(
   manifest: Manifest,
 ): readonly TreeFile[] {
   const nodes = { [windowsNode.name]: windowsNode.version };
-  const client = files.filter(({ path }) => !path.endsWith("/swarmd.cjs"));
+  const client = files.filter(({ path }) => !path.startsWith("lib/swarmkit/swarmd"));
   return [...makeEntryFiles(manifest, ["win32"], nodes, makeWindowsLauncher), ...client];
 }
 

@@ -10,6 +10,7 @@ import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { makeContainerImage } from "../../scripts/release/container-image.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
+import { expectNativeModule } from "../lib/base/native-module.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 
 const tag = "swarmkit:test";
@@ -36,6 +37,7 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
   test("runs a swarm whose tasks are sibling containers, and survives a restart", async () => {
     const nodes = await ctl("node", "ls", "--format", "json");
     expect(JSON.parse(nodes)).toMatchObject({ role: "MANAGER", status: { state: "READY" } });
+    await expectLoadedModule(container);
 
     await ctl("config", "create", "site", "--file", "/etc/hostname");
     const service = ["--name", "in-image", "--image", "swarmkit-test:latest", "--replicas", "2"];
@@ -96,18 +98,32 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
       expect(await docker("run", "--rm", name, "swarmctl", "--version")).toContain(version);
       const config = JSON.parse(await docker("image", "inspect", name))[0].Config;
       const built = JSON.parse(await docker("image", "inspect", tag))[0].Config;
-      expect(config).toMatchObject({
-        Cmd: built.Cmd,
-        Env: built.Env,
-        Volumes: built.Volumes,
-        ExposedPorts: built.ExposedPorts,
-      });
+      const { Cmd, Env, ExposedPorts, Volumes } = built;
+      expect(config).toMatchObject({ Cmd, Env, ExposedPorts, Volumes });
+      await expectNodeOf(name);
       await docker("rmi", name);
     } finally {
       dir.remove();
     }
   });
 });
+
+async function expectNodeOf(name: string): Promise<void> {
+  const node = (await docker("run", "--detach", name, "swarmd", "--executor", "process")).trim();
+  try {
+    await expect
+      .poll(() => docker("exec", node, "swarmctl", "node", "ls"), polling)
+      .toContain("READY");
+    await expectLoadedModule(node);
+  } finally {
+    await docker("rm", "--force", "--volumes", node);
+  }
+}
+
+async function expectLoadedModule(id: string): Promise<void> {
+  const { stderr } = await runOrThrow("docker", ["--host", `unix://${testEngine}`, "logs", id]);
+  expectNativeModule("/usr/local/bin", await docker("exec", id, "cat", "/proc/1/maps"), stderr);
+}
 
 async function answers(): Promise<true | undefined> {
   try {

@@ -2,17 +2,23 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import {
+  chmodSync,
+  chownSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   readlinkSync,
+  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { makeExecutable } from "../../packages/swarmctl/src/local/executable.ts";
 import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
+import { readSmallTree } from "../../scripts/debian-hosts/small-release.ts";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
 import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
@@ -22,9 +28,11 @@ import { compress } from "../../scripts/release/compress.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import type { TreeFile } from "../../scripts/release/install-tree.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
-import { makeProgramPackage } from "../../scripts/release/npm-package.ts";
+import { makeProgramPackage, makeWindowsPackage } from "../../scripts/release/npm-package.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
+import { writeTree } from "../../scripts/release/write-tree.ts";
+import { expectNativeModule, nativeModuleName } from "../lib/base/native-module.ts";
 
 const { version } = readManifest();
 const architecture = ownArchitecture();
@@ -87,6 +95,51 @@ test("the programs of an unpacked archive run a service when started through sym
     swarmd.kill();
     await once(swarmd, "exit");
   }
+});
+
+test("swarmd loads its native module from an archive", async () => {
+  const { log, maps } = await startOnce(join(dir.path, "prefix/bin/swarmd"));
+  expectNativeModule(join(dir.path, "prefix/lib/swarmkit"), maps, log);
+});
+
+test("swarmd loads its native module from a single executable", async () => {
+  const entries = (await readSmallTree()).map((file): TarEntry => ({ type: "file", ...file }));
+  const program = join(dir.path, "swarmd.run");
+  writeFileSync(program, makeExecutable(await compress(packTar(entries))), { mode: 0o755 });
+  const cache = join(dir.path, "extracted");
+  const { log, maps } = await startOnce(program, { XDG_CACHE_HOME: cache });
+  expectNativeModule(globSync(`${cache}/swarmkit/*/lib/swarmkit`)[0], maps, log);
+});
+
+type Damage = readonly [what: string, damage: (path: string) => void, cause: string];
+const damages: Damage[] = [
+  ["is missing", (path) => rmSync(path), "is missing"],
+  ["is corrupt", (path) => writeFileSync(path, "x".repeat(100)), "invalid ELF header"],
+  ["anyone can write", (path) => chmodSync(path, 0o646), "is writable by users"],
+  ["its group can write", (path) => chmodSync(path, 0o664), "is writable by users"],
+];
+if (process.getuid?.() === 0 || skip("a native module of another user", "needs root"))
+  damages.push(["another user owns", (path) => chownSync(path, 1, 0), "is writable by users"]);
+
+test.each(damages)("swarmd warns once and runs with a module that %s", async (_, damage, cause) => {
+  const prefix = join(dir.path, "damaged");
+  rmSync(prefix, { recursive: true, force: true });
+  writeTree(prefix, await readSmallTree());
+  damage(join(prefix, "lib/swarmkit", nativeModuleName));
+  const { log, maps } = await startOnce(join(prefix, "bin/swarmd"));
+  expect(log.match(/.*native module.*/g)).toEqual([
+    expect.stringMatching(`${nativeModuleName}:? ${cause}.*; reinstall swarmkit`),
+  ]);
+  expect(maps).not.toContain(nativeModuleName);
+});
+
+test("swarmctl and the Windows package have nothing of the native module", () => {
+  const client = tree.filter(({ path }) => path.startsWith("lib/swarmkit/swarmctl"));
+  expect(client.length).toBeGreaterThan(1);
+  for (const { data, path } of client)
+    expect(/koffi|dlopen/i.test(Buffer.from(data).toString()), path).toBe(false);
+  const windows = makeWindowsPackage(tree, readManifest()).map(({ path }) => path);
+  expect(windows.filter((path) => path.endsWith(".node"))).toEqual([]);
 });
 
 test("swarmctl reads a Compose file without warnings", async () => {
@@ -164,3 +217,26 @@ test("the launchers of the archive and the npm package keep --env-file from Node
     expect(stdout).toBe(`swarmctl swarmkit ${version}\n`);
   }
 });
+
+/** Runs a new node until it is READY. Returns its log, and its /proc/PID/maps at that time. */
+async function startOnce(program: string, variables: NodeJS.ProcessEnv = {}) {
+  const home = makeTestDir();
+  const swarmd = spawn(program, [...flagsIn(home.path, "node"), "--executor", "process"], {
+    env: { ...process.env, NODE_COMPILE_CACHE: "", ...variables },
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  const log = text(swarmd.stderr);
+  let maps: string;
+  try {
+    await new SwarmApi(() => [join(home.path, "node.sock")]).until(
+      "the node to be READY",
+      ({ nodes }) => nodes.find(({ status }) => status.state === "READY"),
+    );
+    maps = readFileSync(`/proc/${swarmd.pid}/maps`, "utf8");
+  } finally {
+    swarmd.kill();
+    await log;
+    home.remove();
+  }
+  return { log: await log, maps };
+}

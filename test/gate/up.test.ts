@@ -7,6 +7,7 @@ import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
+import { expectNativeModule } from "../lib/base/native-module.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
 const title = "swarmctl up and down";
@@ -42,6 +43,9 @@ describe.runIf(isPossible)(title, () => {
       names.map(() => "swarmkit: /usr/bin/swarmd\n"),
     );
     expect((await onEachHost("cat /etc/swarmkit/swarmd.conf")).join("")).not.toContain("SWMTKN");
+    const [maps] = await onEachHost("cat /proc/$(systemctl show --value -p MainPID swarmd)/maps");
+    const [log] = await onEachHost("journalctl -u swarmd -o cat");
+    expectNativeModule("/usr/lib/swarmkit", maps, log);
   });
 
   test("a second up restarts nothing", async () => {

@@ -4,10 +4,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installEngine } from "../../scripts/debian-hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../../scripts/debian-hosts/debian-hosts.ts";
-import { makeSmallPackage } from "../../scripts/debian-hosts/small-release.ts";
+import { makeSmallPackage, readSmallTree } from "../../scripts/debian-hosts/small-release.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import type { TreeFile } from "../../scripts/release/install-tree.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
+import { nativeModuleName } from "../lib/base/native-module.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
 const title = "a worker that was changed manually";
@@ -15,6 +17,8 @@ const isPossible = hasGoEngine("up-installations.test.ts") && (await hasDebianHo
 const { version } = readManifest();
 const architecture = ownArchitecture();
 const code = "/usr/local/lib/swarmkit/swarmd.cjs";
+const polling = { timeout: 60_000, interval: 500 };
+const nativeModule = `lib/swarmkit/${nativeModuleName}`;
 
 let hosts: DebianHosts;
 let operator: Operator;
@@ -67,6 +71,10 @@ describe.runIf(isPossible)(title, () => {
     await expectUpgrade("", `${version} -> ${version}`);
   });
 
+  test("keeps its overlay networks if the new native module cannot load", refuseBrokenModule);
+
+  test("reports a lost native module as a problem, until up replaces it", repairLostModule);
+
   test("keeps its task when the new settings name the wrong engine", async () => {
     const container = await sh("docker ps -q");
     const typo = await up("--setting engine-addr=unix:///run/docker.sok");
@@ -99,6 +107,8 @@ describe.runIf(isPossible)(title, () => {
     expect(await sh("swarmctl doctor")).not.toMatch(/hides|not the installed|not those/);
   });
 
+  test("is not restarted by a Debian package without the native module", refuseBrokenPackage);
+
   test("does not get an archive over the files of the Debian package", async () => {
     await operator.changeRelease("// Another build.");
     const { status, stderr } = await up("--upgrade");
@@ -119,3 +129,34 @@ describe.runIf(isPossible)(title, () => {
     expect([await sh(find), await hosts.host("manager").run("sh", "-c", find)]).toEqual(["", ""]);
   });
 });
+
+const readStatus = async () => (await ctl("--host ssh://manager status")).stdout;
+
+async function refuseBrokenModule(): Promise<void> {
+  const corrupt = (file: TreeFile) =>
+    file.path === nativeModule ? { ...file, data: Buffer.alloc(100) } : file;
+  await operator.installBuilt((await readSmallTree()).map(corrupt));
+  const { status, stderr } = await up("--upgrade");
+  await operator.installBuilt();
+  expect(stderr).toMatch(/native module.*invalid ELF header.*the old release is running again/s);
+  expect(status).toBe(1);
+  expect(await readStatus()).not.toContain("native module");
+}
+
+async function repairLostModule(): Promise<void> {
+  const container = await sh("docker ps -q");
+  await sh(`rm /usr/local/${nativeModule}; systemctl restart swarmd`);
+  await expect.poll(readStatus, polling).toContain(`${nativeModule} is missing`);
+  await expectUpgrade("", `${version} -> ${version}`);
+  await expect.poll(readStatus, polling).not.toContain("native module");
+  expect(await sh("docker ps -q")).toBe(container);
+}
+
+async function refuseBrokenPackage(): Promise<void> {
+  const pid = await readPid();
+  writeFileSync(hosts.host("worker").pathOf("/opt/bad.deb"), await makeSmallPackage(nativeModule));
+  expect(await sh("! dpkg -i /opt/bad.deb 2>&1")).toMatch(/is missing.*running the old version/s);
+  expect(await readPid()).toBe(pid);
+  await sh("dpkg -i /opt/new.deb");
+  expect(await readPid()).not.toBe(pid);
+}

@@ -13,6 +13,7 @@ import { readManifest } from "../../scripts/release/manifest.ts";
 import { manifestFile } from "../../scripts/release/npm-package.ts";
 import { findNode, nodePackage, ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
+import { expectNativeModule } from "../lib/base/native-module.ts";
 import { imitateMacos, installWithNpm } from "../lib/hosts/npm-installation.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
@@ -92,6 +93,9 @@ describe.runIf(await hasDebianHostsFor(title))(title, () => {
       const installed = readFileSync(hosts.host("manager").pathOf(`/usr/local/${path}`));
       expect(installed.equals(data), path).toBe(true);
     }
+    const read = (script: string) => hosts.host("manager").run("sh", "-c", script);
+    const maps = await read("cat /proc/$(systemctl show --value -p MainPID swarmd)/maps");
+    expectNativeModule("/usr/local/lib/swarmkit", maps, await read("journalctl -u swarmd -o cat"));
   });
 
   test("needs no registry for a host that is up to date", async () => {

@@ -50,6 +50,10 @@ cp $library $library.new; mv $library.new $library
 needrestart -l -r a 2>&1 | grep -A 9 deferred | grep swarmd.service
 [ "$(systemctl show -p MainPID swarmd)" = "$pid" ]`;
 
+/** swarmd has not fallen back to the `nft` program. */
+const hasNativeLibraries = `maps=/proc/$(systemctl show --value -p MainPID swarmd)/maps
+grep -q /swarmd-koffi- $maps; grep -q /libnftables $maps`;
+
 export type Step = readonly [name: string, run: () => Promise<unknown>];
 
 export function listSteps(
@@ -60,7 +64,7 @@ export function listSteps(
   const [secret, value] = [randomUUID(), randomUUID()];
   const check = async (): Promise<void> => {
     await untilServed(machine, `${secret} ${memoryBytes} ${value}`);
-    await machine.run(`${kind.proof}\nswarmctl doctor >&2`);
+    await machine.run(`${kind.proof}\n${hasNativeLibraries}\nswarmctl doctor >&2`);
   };
   const deploy = `${buildImage}
 echo ${secret} > token

@@ -7,6 +7,9 @@ export const systemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sb
 /** The program that the Debian package installs. */
 export const packagedProgram = "/usr/bin/swarmd";
 
+/** The exit status of `swarmd prepare-upgrade` if a restart would leave the node without its overlay networks. */
+export const refusedUpgradeStatus = 3;
+
 /** Defines `find_swarmd`, which sets `$program` to the swarmd that the unit starts, and `$prefix` to its prefix. */
 export const findSwarmdFunction: string = `find_swarmd() {
   program=$(systemctl show -p ExecStart --value swarmd.service 2>/dev/null |

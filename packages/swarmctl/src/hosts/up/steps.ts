@@ -55,7 +55,7 @@ const dpkgLockSecondsMax = 600;
 export const dpkgFunction: string = `run_dpkg() {
   end=$(($(date +%s) + ${dpkgLockSecondsMax}))
   until answer=$(LC_ALL=C DEBIAN_FRONTEND=noninteractive dpkg "$@" 2>&1 </dev/null 9>&-); do
-    why=$(echo "$answer" | grep -A 3 -m 1 '^dpkg' | tr -s '\\n ' ' ')
+    why=$(echo "$answer" | grep -A 3 -m 1 -e '^dpkg' -e '^swarmd: error' | tr -s '\\n ' ' ')
     why=\${why:-$answer}
     case $answer in *"locked by another process"*) ;; *) return 1 ;; esac
     why="another program has held the dpkg lock for ${dpkgLockSecondsMax / 60} minutes"

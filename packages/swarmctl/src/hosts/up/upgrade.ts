@@ -1,7 +1,11 @@
 // Steps that bring a host that already has swarmd to another release.
 import type { Release } from "../../operations/command/host-access.ts";
 import { factMark } from "../facts/facts-script.ts";
-import { findSwarmdFunction, isStaleFunction } from "../facts/installation-script.ts";
+import {
+  findSwarmdFunction,
+  isStaleFunction,
+  refusedUpgradeStatus,
+} from "../facts/installation-script.ts";
 import {
   exemptFromRestartsScript,
   removeOrphanedFilterScript,
@@ -21,13 +25,15 @@ function beginUpgrade(health: HealthCheck): string {
   return `${beginScript}${takeLockScript}${functions}find_swarmd || fail "swarmd is no longer installed"\n`;
 }
 
-/** Older releases do not have this command. */
-const keepDnsScript = `"$program" prepare-upgrade >/dev/null 2>&1 9>&- || true\n`;
+/** Sets `$why` if the program refuses the restart. Other failures do not matter: older releases lack this command. */
+const prepareUpgradeScript = `why=$("$program" prepare-upgrade 2>&1 >/dev/null 9>&-) && why= ||
+  [ $? = ${refusedUpgradeStatus} ] || why=
+`;
 
 const prepareRestartScript = `${exemptFromRestartsScript}systemctl daemon-reload
 systemctl reenable swarmd.service >/dev/null 2>&1
 find_swarmd
-${removeOrphanedFilterScript('"$prefix"')}${keepDnsScript}`;
+${removeOrphanedFilterScript('"$prefix"')}${prepareUpgradeScript}`;
 
 /** A custom unit may start another swarmd than the one that was found. */
 const confirmScript = `! is_stale || fail "swarmd.service does not run $program; see 'systemctl cat swarmd'"
@@ -36,7 +42,7 @@ echo "${factMark}version $("$program" --version </dev/null)"
 
 /** Starts the files that are installed already. */
 export function restartStep(health: HealthCheck): Step {
-  const script = `${beginUpgrade(health)}${prepareRestartScript}restart_swarmd || fail "$why"
+  const script = `${beginUpgrade(health)}${prepareRestartScript}[ -z "$why" ] && restart_swarmd || fail "$why"
 ${confirmScript}${printStatusScript}`;
   return { script };
 }
@@ -70,7 +76,7 @@ put_back() {
   trap - EXIT
   reason=\${why:-the new release could not be unpacked}
   note=
-  ${keepDnsScript}${isDeb ? revertPackageScript : ""}  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
+  ${prepareUpgradeScript}${isDeb ? revertPackageScript : ""}  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
   cp -a "$old/." "$home"
   systemctl daemon-reload
   systemctl reenable swarmd.service >/dev/null 2>&1 || true
@@ -81,7 +87,7 @@ put_back() {
   fail "$reason; the old release is running again$note"
 }
 trap put_back EXIT
-${forgetReleaseScript}${unpackScript(release, '"$home"')}${isDeb ? removeArchiveScript : removeDroppedScript}${prepareRestartScript}restart_swarmd || exit 1
+${forgetReleaseScript}${unpackScript(release, '"$home"')}${isDeb ? removeArchiveScript : removeDroppedScript}${prepareRestartScript}[ -z "$why" ] && restart_swarmd || exit 1
 trap - EXIT
 # Removing a hard link changes the ctime of the file, so the check comes first.
 trap 'rm -rf "$old"' EXIT

@@ -6,7 +6,10 @@ export const exitStatuses = {
   failed: 1,
   /** The command line or the configuration file is invalid. */
   misused: 2,
-  /** Used only under systemd, where it prevents a restart. Elsewhere these errors exit with `failed`. */
+  /**
+   * A node uses it only under systemd, where it prevents a restart, and elsewhere exits with `failed`. From
+   * `prepare-upgrade`, it tells `swarmctl up` and the Debian package not to restart swarmd.
+   */
   needsOperator: 3,
 } as const;
 

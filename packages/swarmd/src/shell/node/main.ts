@@ -6,10 +6,12 @@ import { systemClock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { createLogger, type Logger } from "../base/log.ts";
 import { messageOf } from "../base/message-of.ts";
+import { findNativeProblem } from "../base/native-problem.ts";
 import { goFirst } from "../base/priority.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { runStandIn, startStandIn } from "../worker/network/dns/stand-in.ts";
 import { setUpStandbyEverywhere } from "../worker/network/dns/standby.ts";
+import { hasNetworks } from "../worker/network/namespaces.ts";
 import { exitStatuses, exitStatusOf } from "./exit-status.ts";
 import { unlockKeyVariable } from "./flag-sources.ts";
 import { parseFlags } from "./flags.ts";
@@ -44,6 +46,9 @@ async function main(): Promise<void> {
   endOnDefects(log);
   goFirst();
   if (warning !== undefined) log.warn(warning);
+  // Load the module now, before an upgrade can replace its file. Without it, the node still serves everything else.
+  const problem = findNativeProblem();
+  if (problem !== undefined) log.warn(`${problem.why}; ${problem.remedy}`);
   try {
     await run(flags, log);
   } catch (error) {
@@ -53,6 +58,9 @@ async function main(): Promise<void> {
 
 /** Run by the new release before the old swarmd is stopped. */
 async function prepareUpgrade(): Promise<void> {
+  const problem = findNativeProblem();
+  if (problem !== undefined && (await hasNetworks()))
+    fail(`${problem.why}; ${problem.remedy}`, exitStatuses.needsOperator);
   const count = await setUpStandbyEverywhere().catch((error) => fail(error, exitStatuses.failed));
   if (typeof keepCompiled === "function") await keepCompiled();
   if (count > 0) await startStandIn("dns-stand-in", systemClock);

@@ -29,6 +29,7 @@ const libcPrototypes = {
   bind: "int bind(int, const void *, unsigned int)",
   // Linux passes an integer to a variadic function as it does to any other.
   fcntl: "int fcntl(int, int, long)",
+  getpid: "int getpid()",
   getsockopt: "int getsockopt(int, int, int, void *, void *)",
   setns: "int setns(int, int)",
   socket: "int socket(int, int, int)",
@@ -54,7 +55,8 @@ function libc(): Calls<keyof typeof libcPrototypes> {
 
 /** Loads what overlay networks cannot work without, or throws the cause. libnftables is optional. */
 export function loadBindings(): void {
-  libc();
+  // A module that loads but cannot make calls should fail here, and not halfway through a network change.
+  if (libc().getpid() !== process.pid) throw new Error("a test call returned a wrong result");
 }
 
 /** Returns the memory that malloc has freed to the kernel. Does nothing without the native module. */

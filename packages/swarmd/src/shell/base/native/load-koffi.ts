@@ -13,9 +13,9 @@ declare const bundlePath: string | undefined;
 /** The architectures that have a module, by Node's names. */
 export const koffiArchitectures: readonly string[] = ["arm64", "x64"];
 
-/** The module's file name in the directory of the bundle. */
+/** The module's file name in the bundle's directory. Every release of `swarmctl up` compares the files that start with `swarm`. */
 export function nameKoffiFile(architecture: string): string {
-  return `koffi-linux-${architecture}.node`;
+  return `swarmd-koffi-${architecture}.node`;
 }
 
 /** The module's path among the dependencies of the sources. */
@@ -24,15 +24,26 @@ export function findKoffiDependency(architecture: string): string {
   return createRequire(import.meta.url).resolve(name);
 }
 
-let loaded: Koffi | undefined;
+let outcome: { readonly koffi: Koffi } | { readonly error: unknown } | undefined;
 
-/** Returns koffi, which is loaded by the first call. Throws an error that states the cause if it cannot be loaded. */
+/**
+ * Returns koffi, or throws an error that states the cause. Only the first call tries to load it, because an upgrade may
+ * put another release's module at the same path.
+ */
 export function loadKoffi(): Koffi {
-  if (loaded !== undefined) return loaded;
+  outcome ??= openModule();
+  if ("error" in outcome) throw outcome.error;
+  return outcome.koffi;
+}
+
+function openModule(): NonNullable<typeof outcome> {
   const module = { exports: {} };
-  process.dlopen(module, findModule());
-  loaded = module.exports as Koffi;
-  return loaded;
+  try {
+    process.dlopen(module, findModule());
+    return { koffi: module.exports as Koffi };
+  } catch (error) {
+    return { error };
+  }
 }
 
 function findModule(): string {
@@ -44,9 +55,7 @@ function findModule(): string {
   const path = join(dirname(bundlePath), nameKoffiFile(arch));
   const file = lstatSync(path, { throwIfNoEntry: false });
   if (file === undefined) throw new Error(`${path} is missing`);
-  // An upgrade may already have removed the bundle.
-  const bundle = lstatSync(bundlePath, { throwIfNoEntry: false });
-  if (!isProtected(file, bundle ?? { uid: 0, gid: 0, mode: 0 })) {
+  if (!isProtected(file, lstatSync(bundlePath))) {
     throw new Error(`${path} is writable by users who cannot write ${bundlePath}`);
   }
   return path;
@@ -58,7 +67,7 @@ type Access = Pick<Stats, "uid" | "gid" | "mode">;
  * Whether only root, and those who could change the bundle itself, can change the file. In a shared directory such as
  * /tmp, anyone can put a file beside the bundle.
  */
-export function isProtected(file: Access, bundle: Access): boolean {
+function isProtected(file: Access, bundle: Access): boolean {
   const writers = file.mode & 0o022;
   const sharedWriters = bundle.mode & (file.gid === bundle.gid ? 0o022 : 0o002);
   return (file.uid === 0 || file.uid === bundle.uid) && (writers & ~sharedWriters) === 0;

@@ -6,6 +6,7 @@ import type { Clock } from "../../base/clock.ts";
 import { type Turn, takeTurn } from "../../base/host-turn.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { findNativeProblem } from "../../base/native-problem.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import { driverName, EnginePlugin, type NetworkPorts, pluginDirectory } from "./engine-plugin.ts";
@@ -14,6 +15,7 @@ import { hasPreservedSourceIps } from "./host-rules.ts";
 import { hasNetworks } from "./namespaces.ts";
 import { type NetworkedEngine, registerDriver } from "./networked-engine.ts";
 import { probeKernel } from "./probe-kernel.ts";
+import type { ProblemReports } from "./problem-reports.ts";
 
 /** How long to wait for the lock before reporting that another swarmd holds it. */
 const lockWaitMs: Millis = 1000;
@@ -25,6 +27,7 @@ export interface HostSetupOptions {
   readonly engine: NetworkedEngine;
   readonly dns: Pick<SwarmDns, "close" | "probe" | "resume">;
   readonly encryption: Pick<HostEncryption, "open">;
+  readonly problems: Pick<ProblemReports, "set">;
   readonly signal: AbortSignal;
   /** Called when the node description need not wait for the setup any longer. */
   readonly unblocked: () => void;
@@ -99,6 +102,7 @@ export class HostSetup {
 
   async #setUp(ports: NetworkPorts, hadNetworks: boolean): Promise<PreviousState> {
     const { clock, dns, encryption, engine, log, signal } = this.#options;
+    this.#requireNativeModule();
     // Resume DNS first, because queries from containers are being held.
     if (hadNetworks && process.getuid?.() === 0) {
       await this.#acquireLock();
@@ -124,6 +128,14 @@ export class HostSetup {
     await registerDriver(engine, clock, signal);
     await dns.probe();
     return { hadNetworks, preservesSourceIps };
+  }
+
+  /** A node that is not root has no overlay networks to lose, and reports that reason instead. */
+  #requireNativeModule(): void {
+    const problem = process.getuid?.() === 0 ? findNativeProblem() : undefined;
+    if (problem === undefined) return;
+    this.#options.problems.set("native-module", problem);
+    throw new Error("swarmd cannot load its native module: reinstall swarmkit");
   }
 
   /** Only one swarmd manages a host's networks. Another takes over when that one exits. */

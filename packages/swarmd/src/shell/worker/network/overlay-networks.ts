@@ -139,6 +139,7 @@ export class OverlayNetworks implements HostNetworks {
       signal,
       dns: this.#dns,
       encryption: this.#encryption,
+      problems: this.problems,
       unblocked: () => this.#opened.resolve(),
       changed: () => this.#describe(),
     });
