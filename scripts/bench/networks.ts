@@ -7,7 +7,7 @@ import { describeError, say } from "../lib/base/run.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";
 import { whyNoNetworkLab } from "../lib/hosts/network-lab.ts";
 import type { Place } from "./managers.ts";
-import { withBaselinePaths } from "./networks/baseline-paths.ts";
+import { type Baselines, withBaselinePaths } from "./networks/baseline-paths.ts";
 import { compareWithRelease } from "./networks/before-after.ts";
 import { measureThroughput, type NetworkPath } from "./networks/throughput.ts";
 import { TwoHosts } from "./networks/two-hosts.ts";
@@ -30,7 +30,7 @@ export async function measureNetworks(
     say(`SKIPPED: networks: ${why}.`);
     return [];
   }
-  if (!hasProgramsFor("networks", ["iperf3"])) return [];
+  if (!hasProgramsFor("networks", ["ethtool", "iperf3"])) return [];
   if (baseline !== undefined) return await compareWithRelease(baseline, rounds, signal);
   const endpoints = await measureEndpoints(rounds, signal);
   const hosts = await TwoHosts.start().catch((error: unknown) => {
@@ -47,11 +47,12 @@ type Series = Map<string, number[]>;
 
 async function measurePaths(
   hosts: TwoHosts,
-  baselines: readonly NetworkPath[],
+  baselines: Baselines,
   rounds: number,
   signal: AbortSignal,
 ): Promise<readonly Figure[]> {
   const { across, within } = await hosts.listPaths();
+  const betweenHosts = [...baselines.paths, ...across];
   const [streams, connects, firstAnswers]: [Series, Series, number[]] = [new Map(), new Map(), []];
   const record = async (
     series: Series,
@@ -69,7 +70,7 @@ async function measurePaths(
   const inTurn = (turn: number, paths: readonly NetworkPath[]): readonly NetworkPath[] =>
     turn % 2 === 0 ? paths.toReversed() : paths;
   for (let turn = 1; turn <= rounds * transfersPerRound; turn += 1) {
-    await record(streams, "two hosts", inTurn(turn, [...baselines, ...across]), measureThroughput);
+    await record(streams, "whole link", inTurn(turn, betweenHosts), measureThroughput);
     await record(streams, "one host", inTurn(turn, within), measureThroughput);
   }
   const fromTask = across.filter(({ name }) => name !== "mesh");
@@ -78,6 +79,9 @@ async function measurePaths(
     await record(connects, "two hosts", inTurn(round, fromTask), connect);
     firstAnswers.push(await hosts.measureFirstAnswer(round));
   }
+  await Promise.all([hosts.segmentLinks(), baselines.segmentLinks()]);
+  for (let turn = 1; turn <= rounds * transfersPerRound; turn += 1)
+    await record(streams, "segmented link", inTurn(turn, betweenHosts), measureThroughput);
   return [
     ...toStreamFigures(streams),
     ...toConnectFigures(connects),
@@ -104,12 +108,14 @@ function toStreamFigures(streams: Series): readonly Figure[] {
   });
   return [
     ...rates,
-    compare("plain VXLAN", "two hosts", "host to host"),
-    compare("Docker's overlay", "two hosts", "plain VXLAN"),
-    compare("task to task", "two hosts", "plain VXLAN"),
-    compare("task to task", "two hosts", "Docker's overlay"),
-    compare("virtual IP", "two hosts", "plain VXLAN"),
-    compare("mesh", "two hosts", "plain VXLAN"),
+    ...["whole link", "segmented link"].flatMap((link) => [
+      compare("plain VXLAN", link, "host to host"),
+      compare("Docker's overlay", link, "plain VXLAN"),
+      compare("task to task", link, "plain VXLAN"),
+      compare("task to task", link, "Docker's overlay"),
+      compare("virtual IP", link, "plain VXLAN"),
+      compare("mesh", link, "plain VXLAN"),
+    ]),
     compare("virtual IP", "one host", "task to task"),
     compare("mesh", "one host", "task to task"),
   ];

@@ -9,18 +9,24 @@ const ends = ["client", "server"] as const;
 /** From the range reserved for benchmarks (RFC 2544), to avoid conflicts. */
 const vxlanAddresses = { client: "198.18.0.1", server: "198.18.0.2" } as const;
 
+export interface Baselines {
+  readonly paths: readonly NetworkPath[];
+  segmentLinks(): Promise<void>;
+}
+
 export async function withBaselinePaths<Result>(
-  use: (paths: readonly NetworkPath[]) => Promise<Result>,
+  use: (baselines: Baselines) => Promise<Result>,
 ): Promise<Result> {
   const hosts = await ContainerHosts.startDocker("bd", ends);
   try {
     await addPlainVxlan(hosts);
     const [client, server] = [hosts.engine("client").launcher, hosts.engine("server").launcher];
-    return await use([
+    const paths = [
       { name: "host to host", client, server, address: hosts.engine("server").address },
       { name: "plain VXLAN", client, server, address: vxlanAddresses.server },
       await addDockerOverlay(hosts),
-    ]);
+    ];
+    return await use({ paths, segmentLinks: () => hosts.segmentLinks() });
   } finally {
     await hosts.destroy();
   }

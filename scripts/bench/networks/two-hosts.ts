@@ -68,6 +68,10 @@ export class TwoHosts {
     return { across: await from(near), within: await from(far) };
   }
 
+  segmentLinks(): Promise<void> {
+    return this.#hosts.segmentLinks();
+  }
+
   /** Adds tasks until the worker has `count`. Each looks up a name, as an application does when it starts. */
   async fillWorker(count: number): Promise<void> {
     const flags = ["--network", "back", "--replicas", String(count - workerTasksCount)];

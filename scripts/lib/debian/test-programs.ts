@@ -32,6 +32,7 @@ const packageOfProgram = {
   dig: "bind9-dnsutils",
   dnsmasq: "dnsmasq-base",
   "docker-registry": "docker-registry",
+  ethtool: "ethtool",
   fish: "fish",
   gpg: "gpg gpg-agent",
   haproxy: "haproxy",

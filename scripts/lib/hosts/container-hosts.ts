@@ -165,6 +165,10 @@ export class ContainerHosts {
     return engine;
   }
 
+  segmentLinks(): Promise<void> {
+    return this.#lab.segmentLinks();
+  }
+
   router(name: string): Promise<NatRouter> {
     return this.#lab.router(name);
   }

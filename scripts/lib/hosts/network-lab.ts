@@ -129,6 +129,20 @@ export class NetworkLab {
     await runOrThrow("tc", `${port} root tbf rate ${rate} burst 128kb latency 20ms`.split(" "));
   }
 
+  /**
+   * Makes each link work like a network card without tunnel offload: packets cross it cut to the MTU, and the receiver merges
+   * them with GRO. Otherwise, a veth pair passes 64 KiB at once. Requires `ethtool`.
+   */
+  async segmentLinks(): Promise<void> {
+    const noTunnels = "tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off";
+    for (const { namespace, number, router } of this.#machines.values()) {
+      await ip(`netns exec ${namespace} ethtool --features eth0 ${noTunnels} gro on`);
+      // A veth interface applies GRO only if its peer has no TSO.
+      const wire = router?.namespace ?? this.#wire;
+      await ip(`netns exec ${wire} ethtool --features p${number} ${noTunnels} tso off`);
+    }
+  }
+
   /** Recreates a machine's network namespace, discarding its configuration as a reboot would. */
   async renew(name: string): Promise<void> {
     const machine = this.#find(name);
