@@ -50,6 +50,7 @@ nft 'add table ip other; add set ip other banned { type ipv4_addr; }'`;
 const ignored = [
   "ip address change 10.9.0.1/24 dev sk-ing valid_lft 500 preferred_lft 500",
   "nft 'add element ip other banned { 10.9.0.9 }'",
+  "nft 'delete table ip swarmkit-mesh; add table ip swarmkit-mesh; add set ip swarmkit-mesh ports { type inet_service; }'",
 ];
 const unannounced = `${inside} sysctl -w net.ipv4.conf.br0.accept_local=1`;
 const noticed = [

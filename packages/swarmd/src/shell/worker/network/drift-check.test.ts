@@ -54,10 +54,22 @@ test.each([{ isComplete: false }, { repaired: undefined }])(
   },
 );
 
-test("repairs without reading a checksum after the desired state has changed", async () => {
+test("repairs once after the desired state has changed, even if the kernel looks the same", async () => {
   const host = new Host();
   await host.run(3);
-  host.readCount = 0;
   host.check.invalidate();
-  expect([await host.run(1), host.readCount]).toEqual(["R", 0]);
+  expect(await host.run(3)).toBe("R..");
+});
+
+test("reads no checksums at the start, or while the desired state keeps changing", async () => {
+  const host = new Host();
+  const readCounts: number[] = [];
+  for (let check = 0; check < 5; check += 1) {
+    host.check.invalidate();
+    host.readCount = 0;
+    expect(await host.run(1)).toBe("R");
+    readCounts.push(host.readCount);
+  }
+  expect(readCounts).toEqual([0, 2, 2, 0, 0]);
+  expect(await host.run(2)).toBe("R.");
 });

@@ -2,6 +2,8 @@
 
 /** Bounds the life of a fault that the checksum does not cover, to an hour. */
 export const skippedChecksMax = 119;
+/** After this many checks in a row have followed a change, checksums would only add work. */
+const changingChecksMax = 2;
 
 export interface DriftCheckOptions {
   /** Returns undefined if the kernel's state cannot be read. */
@@ -17,7 +19,9 @@ export class DriftCheck {
    * during that repair.
    */
   #verified: string | undefined;
-  #isInvalidated = true;
+  #isInvalidated = false;
+  #isFirst = true;
+  #changingCount = 0;
   #skippedCount = 0;
 
   constructor(options: DriftCheckOptions) {
@@ -31,8 +35,11 @@ export class DriftCheck {
 
   async run(): Promise<"repaired" | "unchanged"> {
     const { readChecksum, repair } = this.#options;
-    // On a node whose networks keep changing, checksums would never match and only add work.
-    const isBusy = this.#isInvalidated;
+    if (this.#isInvalidated) this.#verified = undefined;
+    this.#changingCount = this.#isInvalidated && !this.#isFirst ? this.#changingCount + 1 : 0;
+    // The first repair sets the networks up.
+    const isBusy = this.#isFirst || this.#changingCount > changingChecksMax;
+    this.#isFirst = false;
     this.#isInvalidated = false;
     const before = isBusy ? undefined : await readChecksum();
     const isKnown = before !== undefined;

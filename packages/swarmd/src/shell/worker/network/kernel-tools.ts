@@ -170,9 +170,12 @@ export async function readHostRulesChecksum(): Promise<string> {
 /** Returns the checksum of a shell script's output, or undefined if one of its commands fails. */
 export async function readChecksum(script: string): Promise<string | undefined> {
   // iproute2 shows the remaining time of address leases and bridge timers.
-  const withoutTimers = "LC_ALL=C sed -E 's/_(lft|timer) +[0-9.]+//g'";
+  const withoutTimers = "s/_(lft|timer) +[0-9.]+//g";
+  // nft lists a table last when a repair has replaced it, so each line gets the name of its table as a key for sorting.
+  const withTables = "/^table /h; /^}/{x; s/.*//; x; d;}; G; s/(.*)\\n(.*)/\\2|\\1/";
+  const normalize = `LC_ALL=C sed -E '${withoutTimers}; ${withTables}' | LC_ALL=C sort -s -t '|' -k 1,1`;
   // The shell reports only the first line of standard error, and a failure is written before the checksum.
-  const program = `{ sh -e 2> /dev/null || echo failed >&2; } | ${withoutTimers} | cksum >&2`;
+  const program = `{ sh -e 2> /dev/null || echo failed >&2; } | ${normalize} | cksum >&2`;
   const ended = await shell.run("sh", ["-c", program], `${script}\n`).catch(() => undefined);
   return ended?.complaint.match(/^\d+ \d+$/)?.[0];
 }

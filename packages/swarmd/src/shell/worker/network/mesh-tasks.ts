@@ -48,7 +48,7 @@ export interface MeshTasksOptions {
   readonly readHostAddresses: () => Promise<ReadonlyMap<string, string>>;
   /** Returns the current routing mesh plan. */
   readonly plan: () => MeshPlan | undefined;
-  /** Called when the results change. Resolves when the kernel has been updated. */
+  /** Called when the kernel may lag behind the plan. Resolves when it has been updated. */
   readonly changed: () => Promise<void>;
 }
 
@@ -62,6 +62,7 @@ export class MeshTasks {
   /** IDs of the tasks that may change their own routes and firewall, as a VPN client does. */
   readonly #netAdmins = new Set<string>();
   #skippedChecks = 0;
+  #hasRunContainer = false;
   #hasFailed = false;
   #isLooking = false;
   #isStale = false;
@@ -93,6 +94,13 @@ export class MeshTasks {
       /^(CAP_)?(NET_ADMIN|ALL)$/i.test(name),
     );
     if (hasCapability || readTaskPolicy(privilegedPolicy, container)) this.#netAdmins.add(id);
+  }
+
+  /** The engine creates its gateway bridge, whose subnet the mesh must know, for the first container on an overlay network. */
+  taskChanged({ networks, status }: Task): void {
+    if (this.#hasRunContainer || status.state !== "RUNNING" || networks.length === 0) return;
+    this.#hasRunContainer = true;
+    this.#look();
   }
 
   taskGone(taskId: string): void {
@@ -152,6 +160,8 @@ export class MeshTasks {
   async #ask(): Promise<void> {
     const plan = this.#options.plan();
     const here = plan?.sourceIp?.here ?? [];
+    // If a task's address was known before it joined the mesh, nothing has waited for its route yet.
+    if (here.some(({ isAnswering }) => !isAnswering)) await this.#options.changed();
     const namespace = namespaceOf(plan?.networkId ?? "");
     const answered = await askTasks(
       namespace,
@@ -188,8 +198,11 @@ export class MeshTasks {
 
   async #set(own: OwnTasks): Promise<void> {
     if (isEqual(toPlain(own), toPlain(this.#own))) return;
+    const { changed, plan } = this.#options;
+    const before = plan();
     this.#own = own;
-    await this.#options.changed();
+    // The addresses of tasks outside the mesh need no work in the kernel.
+    if (!isEqual(before, plan())) await changed();
   }
 }
 

@@ -232,6 +232,7 @@ export class OverlayNetworks implements HostNetworks {
   taskChanged(task: Task): void {
     this.#endpoints.taskChanged(task);
     this.gateway.taskChanged(task);
+    if (this.#isAble && this.#host.canPreserveSourceIps) this.#meshTasks.taskChanged(task);
   }
 
   taskGone(taskId: string): void {

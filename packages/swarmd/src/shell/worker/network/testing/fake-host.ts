@@ -43,7 +43,7 @@ export class FakeHost {
     const script = { mode: 0o755 };
     for (const tool of fakedTools) writeFileSync(join(bin, tool), fakeTool, script);
     writeFileSync(join(bin, "nsenter"), '#!/bin/sh\nshift 2\nexec "$@"\n', script);
-    const harmless = "for name in sh cat cksum sed; do command -v $name; done";
+    const harmless = "for name in sh cat cksum sed sort; do command -v $name; done";
     for (const file of execFileSync("sh", ["-c", harmless], { encoding: "utf8" })
       .trim()
       .split("\n")) {
