@@ -21,6 +21,15 @@ test("a new peer is challenged at once and often, and a known one every five sec
   expect(times.get("old")).toHaveLength(2);
 });
 
+test("the challenges of known peers fall into the rounds of path probes, and are never late", () => {
+  const schedule = new ChallengeSchedule(123);
+  schedule.setPeers(["peer"], 1000);
+  const times = follow(schedule, 1000, 120_000).get("peer") ?? [];
+  const gaps = times.slice(1).map((ms, index) => ms - (times[index] ?? 0));
+  expect(Math.max(...gaps)).toBe(5000);
+  expect(new Set(times.filter((ms) => ms > 30_000).map((ms) => ms % 500))).toEqual(new Set([123]));
+});
+
 test("a large swarm keeps to the rate, and renews every address long before it expires", () => {
   const schedule = new ChallengeSchedule();
   schedule.setPeers(

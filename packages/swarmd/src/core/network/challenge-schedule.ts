@@ -1,5 +1,6 @@
 // Decides when each peer is challenged (see `sender-rules.ts`). Answers are seen only by the kernel, so challenges repeat.
 import type { Millis } from "../lib/time.ts";
+import { roundMs } from "./reachability.ts";
 
 /** A new peer answers once it has set up its side of the network, so its first challenges are close together. */
 const intervalMsMin: Millis = 100;
@@ -15,6 +16,12 @@ export function challengeIntervalMs(peerCount: number): Millis {
 
 export class ChallengeSchedule {
   #peers = new Map<string, { readonly since: Millis; dueAt: Millis }>();
+  readonly #origin: Millis;
+
+  /** `origin` is when the rounds of path probes begin. Challenges that are not urgent share their wakeups. */
+  constructor(origin: Millis = 0) {
+    this.#origin = origin;
+  }
 
   /** Sets the keys of the current peers. */
   setPeers(keys: Iterable<string>, now: Millis): void {
@@ -32,7 +39,9 @@ export class ChallengeSchedule {
       .sort(([, left], [, right]) => left.dueAt - right.dueAt)
       .slice(0, burstMax);
     for (const [, peer] of due) {
-      peer.dueAt = now + Math.min(Math.max((now - peer.since) / 2, intervalMsMin), intervalMsMax);
+      const waitMs = Math.min(Math.max((now - peer.since) / 2, intervalMsMin), intervalMsMax);
+      const earlyMs = waitMs < intervalMs ? 0 : (now + waitMs - this.#origin) % roundMs;
+      peer.dueAt = now + waitMs - earlyMs;
     }
     return due.map(([key]) => key);
   }

@@ -22,6 +22,8 @@ import type { PeerProbes } from "./peer-probes.ts";
 
 const reportIntervalMs: Millis = 20_000;
 const recheckMs: Millis = 2000;
+/** The use of the conntrack table is read at the pace of a node without paths to tasks. */
+const conntrackPeriodMs: Millis = 1500;
 /** Shares of the conntrack table. The fault stays until the use is below the lower one. */
 const conntrackLimits = { high: 0.9, low: 0.75 } as const;
 /** A node that has lost all connectivity loses its session in fewer rounds. */
@@ -64,6 +66,8 @@ export class DataPathWatch {
   #avoidedIds: readonly string[] = [];
   #isolation: Isolation | undefined;
   #cutPort: number | undefined;
+  #conntrack = { count: 0, limit: 0 };
+  #conntrackDueAt: Millis = -Infinity;
   #dropoutAt: Millis = -Infinity;
   #flapsUntil: Millis = -Infinity;
   faults: readonly HostFault[] = [];
@@ -181,7 +185,11 @@ export class DataPathWatch {
 
   #findFaults(paths: readonly Path[]): readonly HostFault[] {
     const { clock, probes } = this.#options;
-    const { count, limit } = probes.readConntrack();
+    if (clock.now() >= this.#conntrackDueAt) {
+      this.#conntrack = probes.readConntrack();
+      this.#conntrackDueAt = clock.now() + conntrackPeriodMs - roundMs / 2;
+    }
+    const { count, limit } = this.#conntrack;
     const wasFull = this.faults.some(({ kind }) => kind === "conntrack-full");
     const { faults } = this.#tracker;
     const live = paths.filter((it) => !this.#reachability.isSilent(it));

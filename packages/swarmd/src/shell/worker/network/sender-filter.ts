@@ -18,6 +18,7 @@ import {
   sendersScript,
   sendersTable,
 } from "../../../core/network/sender-rules.ts";
+import { originOf } from "../../base/beat.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { sendDatagram } from "../../base/send-datagram.ts";
@@ -39,7 +40,7 @@ export interface SenderFilterOptions {
 
 export class SenderFilter {
   readonly #options: SenderFilterOptions;
-  readonly #schedule = new ChallengeSchedule();
+  readonly #schedule: ChallengeSchedule;
   readonly #sockets = new Map<string, Socket>();
   /** Caches `usableSource`, which lists the host's interfaces synchronously. */
   readonly #sources = new Map<string, string>();
@@ -60,6 +61,7 @@ export class SenderFilter {
 
   constructor(options: SenderFilterOptions) {
     this.#options = options;
+    this.#schedule = new ChallengeSchedule(originOf(options.clock));
   }
 
   invalidate(): void {
