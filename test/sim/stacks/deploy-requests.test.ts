@@ -183,3 +183,23 @@ test("joint creations print and create the same as one request for each", async 
   );
   await fc.assert(property, { numRuns: 12 });
 });
+
+test("only a deployment that waits between two of its writes announces the later services", async () => {
+  const swarm = await start("docker");
+  const countAnnouncements = async (flags: string, versions: readonly number[]) => {
+    const files = toFiles(3, (index) => ({
+      image: `app${index}:${versions[index]}`,
+      healthcheck: { test: ["CMD", "true"] },
+      ...(index > 0 && { depends_on: { [`web${index - 1}`]: { condition: "service_healthy" } } }),
+    }));
+    const requests = await trace(swarm, {
+      line: `stack deploy --resolve-image never ${flags}shop`,
+      files,
+    });
+    return requests.filter((name) => name === "AnnounceChanges").length;
+  };
+  expect(await countAnnouncements("", [1, 1, 1])).toBe(1);
+  expect(await countAnnouncements("", [1, 1, 2])).toBe(0);
+  expect(await countAnnouncements("--dry-run ", [3, 3, 3])).toBe(0);
+  expect(await countAnnouncements("--detach ", [3, 3, 3])).toBe(0);
+});

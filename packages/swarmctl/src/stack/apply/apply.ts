@@ -25,6 +25,7 @@ import { isOnOneTerminal } from "../report/release-report.ts";
 import { loadSnapshot } from "../snapshot.ts";
 import { storeWithDeployment } from "../stored/keep-project.ts";
 import { limitRights } from "../stored/limit-rights.ts";
+import { announceChanges } from "./announce-changes.ts";
 import { awaitGone, withRuns } from "./await-gone.ts";
 import type { DeploymentLease } from "./deployment-lease.ts";
 import { ExpectedSpecs } from "./expected-specs.ts";
@@ -306,6 +307,8 @@ class Deployment {
     const isOptional = new Map<string, boolean>();
     const all = new Map(this.#prepared.plan.services.map(({ wanted }) => [wanted.name, wanted]));
     const ordered = (names ?? [...all.keys()]).flatMap((name) => all.get(name) ?? []);
+    let later = services;
+    let announcement: Promise<void> | undefined;
     for (const group of groupServices(ordered, services)) {
       for (const [name, { condition, isRequired }] of group.flatMap(({ dependencies }) => [
         ...dependencies,
@@ -327,9 +330,12 @@ class Deployment {
       }
       const changes = services.filter(({ wanted }) => group.includes(wanted));
       if (changes.length === 0) continue;
-      await this.#await(due, (name) => isOptional.get(name) === true);
+      if (!due.isDisjointFrom(this.#written))
+        announcement ??= announceChanges(this.#context.client, this.#prepared.plan.stack, later);
+      await Promise.all([announcement, this.#await(due, (name) => isOptional.get(name) === true)]);
       due.clear();
       await write(changes);
+      later = later.filter((change) => !changes.includes(change));
     }
   }
 

@@ -6,7 +6,14 @@ import { createPrng } from "../lib/prng.ts";
 import { findUnneededImages } from "./node-images.ts";
 import { recordImage } from "./pushed-images.ts";
 
-const uses = ["none", "finished task", "starting task", "service", "rollback"] as const;
+const uses = [
+  "none",
+  "finished task",
+  "starting task",
+  "service",
+  "announced",
+  "rollback",
+] as const;
 
 test("an image is unneeded if nothing would run it, the swarm can serve it, and collection is on", () => {
   for (let seed = 0; seed < 40; seed++) {
@@ -53,7 +60,10 @@ test("an image is unneeded if nothing would run it, the swarm can serve it, and 
         ({ isLost, use }) => !isKept && !isLost && (use === "none" || use === "finished task"),
       )
       .map(({ digest, id, isPushed }) => ({ id, blobs: isPushed ? [digest] : [] }));
-    expect(findUnneededImages({ images }, store.view()), `seed ${seed}`).toEqual({
+    const announced = images
+      .filter(({ use }) => use === "announced")
+      .map(({ source }) => aTask({ spec: { container: { image: source } } }).spec);
+    expect(findUnneededImages({ images }, store.view(), announced), `seed ${seed}`).toEqual({
       ok: true,
       value,
     });

@@ -64,7 +64,15 @@ test("a worker can read only the blobs of its own live tasks", () => {
     own: mayWorkerRead(view, "mine", first, first),
     foreignImage: mayWorkerRead(view, "mine", second, layer),
     foreignBlob: mayWorkerRead(view, "mine", first, layer),
-  }).toEqual({ own: true, foreignImage: false, foreignBlob: false });
+    ahead: mayWorkerRead(view, "mine", second, layer, specOf(second).container.image),
+    besideAhead: mayWorkerRead(view, "idle", second, layer, specOf(first).container.image),
+  }).toEqual({
+    own: true,
+    foreignImage: false,
+    foreignBlob: false,
+    ahead: true,
+    besideAhead: false,
+  });
 });
 
 test.each<[string, (transaction: WriteTransaction) => unknown, readonly string[]]>([

@@ -39,10 +39,6 @@ export function listNeededPulls(view: ReadView, task: Task): readonly NeededPull
   });
 }
 
-export function canPullAhead(node: Node): boolean {
-  return hasFeature(node, "pull-ahead") && node.status.state === "READY";
-}
-
 /**
  * Whether the pull is justified now, however much has changed since its plan. `announced` is the spec that a deployment
  * is about to give the task's service.
@@ -53,13 +49,21 @@ export function isStillNeeded(
   announced: TaskSpec | undefined,
 ): boolean {
   const node = view.get("node", task.nodeId);
-  if (node === undefined || !canPullAhead(node) || pressuresOf(node).length > 0) return false;
-  if (availabilityFor(node, task.serviceAnnotations) !== "ACTIVE") return false;
-  if (judgeFitness(node).placement === "closed") return false;
+  if (node === undefined || !isOpen(node, task)) return false;
   // An announced service gets another ID when it is created.
   const [service] = view.find("service", { by: "name", name: task.serviceAnnotations.name });
   const isHeld = service && (isUpdatePaused(service) || isPinned(view, service, task));
   return [isHeld ? undefined : service?.spec.task, announced].some(
     (spec) => spec && listImages(spec).includes(request.image) && meetsConstraints(spec, node),
+  );
+}
+
+function isOpen(node: Node, task: Task): boolean {
+  return (
+    hasFeature(node, "pull-ahead") &&
+    node.status.state === "READY" &&
+    availabilityFor(node, task.serviceAnnotations) === "ACTIVE" &&
+    judgeFitness(node).placement !== "closed" &&
+    pressuresOf(node).length === 0
   );
 }

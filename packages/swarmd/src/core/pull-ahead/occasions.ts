@@ -1,8 +1,8 @@
 // Says when tasks will be placed one after another, which is the only case in which a prediction can save time.
+// Moves, rebalances and failovers place their tasks at once, so their nodes already pull together.
 import type { Service } from "@swarmkit/proto/types";
 import { isUpdateUnderWay, isWanted } from "@swarmkit/spec";
 import { drainRecords } from "@swarmkit/spec/local-data";
-import { rebalanceRecords } from "@swarmkit/spec/placement";
 import { dependenciesOf } from "@swarmkit/spec/stack";
 import { changedKey, listRecords } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -18,11 +18,7 @@ export function changesOutlook(event: StoreEvent): boolean {
       old.updateStatus?.state === object.updateStatus?.state;
     return !isSame && (isRolling(object) || hasDependencies(object));
   }
-  if (event.table !== "resource") return false;
-  if (changedKey(event, drainRecords) !== undefined) return event.kind !== "update";
-  if (changedKey(event, rebalanceRecords) === undefined) return false;
-  const before = event.kind === "update" ? rebalanceRecords.read(event.old).state : undefined;
-  return rebalanceRecords.read(event.object).state !== before;
+  return event.kind !== "update" && changedKey(event, drainRecords) !== undefined;
 }
 
 export function hasTasksToCome(view: ReadView): boolean {
@@ -33,7 +29,6 @@ export function hasTasksToCome(view: ReadView): boolean {
       .some((task) => isWanted(task) && task.status.state === "PENDING");
   return (
     listRecords(view, drainRecords).size > 0 ||
-    [...listRecords(view, rebalanceRecords).values()].some(({ state }) => state === "running") ||
     view
       .find("service", { by: "all" })
       .some((service) => isRolling(service) || (hasDependencies(service) && isWaiting(service)))

@@ -2,6 +2,7 @@
 // earlier tasks. Reads services, nodes, tasks and records, and writes nothing, so it cannot change any outcome.
 import type { TaskSpec } from "@swarmkit/proto/types";
 import { isPushedImage } from "@swarmkit/spec/images";
+import { hasFeature } from "@swarmkit/spec/policies";
 import { deploymentRecords } from "@swarmkit/spec/records";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { PullOutcome } from "../model/pull-request.ts";
@@ -10,7 +11,7 @@ import { changedKey } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { Announcements } from "./announcements.ts";
-import { canPullAhead, isStillNeeded, type NeededPull } from "./needed-pulls.ts";
+import { isStillNeeded, type NeededPull } from "./needed-pulls.ts";
 import { changesOutlook, hasTasksToCome } from "./occasions.ts";
 import type { Prediction } from "./predict-pulls.ts";
 
@@ -25,8 +26,9 @@ const pullMsMax: Millis = 30 * 60_000;
 
 /** Lets one prediction cover the services that a deployment writes together. */
 const gatherMs: Millis = 50;
-/** A new leader would predict that all tasks go to the nodes that have reconnected first. */
+/** A new leader's prediction knows only the nodes that have reconnected, so it waits, and is repeated for the others. */
 const reconnectMs: Millis = 5000;
+const reconnectMsMax: Millis = 60_000;
 const lookFurtherMs: Millis = 30_000;
 /** The pause after a prediction, as a multiple of its duration. Predictions take at most a tenth of the leader's time. */
 const restFactor = 9;
@@ -64,6 +66,7 @@ export class PullPlanner implements JobPlanner<PullAheadJob, PullAheadResult> {
   #predictAt: Millis | undefined;
   #predictingSince: Millis | undefined;
   #restsUntil: Millis = 0;
+  #startedAt: Millis = 0;
 
   concerns(event: StoreEvent): boolean {
     if (event.table === "task") return false;
@@ -73,6 +76,7 @@ export class PullPlanner implements JobPlanner<PullAheadJob, PullAheadResult> {
   }
 
   start({ committed, now }: JobWorld): readonly PullAheadJob[] {
+    this.#startedAt = now;
     if (hasTasksToCome(committed)) this.#requestPrediction(now + reconnectMs);
     return [];
   }
@@ -132,13 +136,15 @@ export class PullPlanner implements JobPlanner<PullAheadJob, PullAheadResult> {
   #predict({ committed, now }: JobWorld): readonly PullAheadJob[] {
     this.#predictAt = undefined;
     const steps = this.#announcements.list(committed);
-    const isUseful =
-      committed.find("node", { by: "all" }).some(canPullAhead) &&
-      (steps.length > 0 || hasTasksToCome(committed));
-    if (!isUseful) {
+    const nodes = committed
+      .find("node", { by: "all" })
+      .filter((it) => hasFeature(it, "pull-ahead"));
+    if (nodes.length === 0 || (steps.length === 0 && !hasTasksToCome(committed))) {
       this.#replaceQueue([]);
       return [];
     }
+    if (now < this.#startedAt + reconnectMsMax && nodes.some((it) => it.status.state === "UNKNOWN"))
+      this.#requestPrediction(now + reconnectMs);
     this.#predictingSince = now;
     return [{ kind: "predict", steps }];
   }

@@ -170,11 +170,18 @@ export class ControlApi {
     }
   }
 
-  /** Authorizes and applies each change on a scratch copy of the store. A denial lists the problems of all changes. */
-  async tryChanges(planned: readonly PlannedChange[], user?: Principal): Promise<Outcome<Trial>> {
+  /**
+   * Authorizes and applies each change on a scratch copy of the store. A denial lists the problems of all changes. A dry
+   * run may name pushed images that the user cannot run yet.
+   */
+  async tryChanges(
+    planned: readonly PlannedChange[],
+    user?: Principal,
+    { isDryRun = true }: { readonly isDryRun?: boolean } = {},
+  ): Promise<Outcome<Trial>> {
     const scratch = checkChangeCount(planned) ?? (await this.#options.store.scratch());
     if (!scratch.ok) return scratch;
-    const scope = isRestricted(user) ? { user, gzip, isDryRun: true } : undefined;
+    const scope = isRestricted(user) ? { user, gzip, isDryRun } : undefined;
     const principal = user ?? localPrincipal;
     const changes: PlannedChange[] = [];
     const refusals: RefusedChange[] = [];

@@ -88,7 +88,7 @@ export class PullAheadApi {
       const allowed = `at most ${transactionChangesMax} changes, which create or update services`;
       return refuse("invalid-argument", `an announcement can have ${allowed}`);
     }
-    const tried = await control.tryChanges(changes, principal);
+    const tried = await control.tryChanges(changes, principal, { isDryRun: false });
     if (!tried.ok) return tried;
     const steps: PlanStep[] = [];
     for (const [index, change] of tried.value.changes.entries()) {
