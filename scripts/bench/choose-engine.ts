@@ -1,5 +1,6 @@
 // Selects the Docker Engine that the benchmarks start, for swarmd's hosts and for Docker's swarm mode alike.
 import { describeError, runOrThrow } from "../lib/base/run.ts";
+import { environment, prependToPath } from "../lib/base/search-path.ts";
 import { ensureNewestEngine } from "../lib/debian/debian-engine.ts";
 import { installPackages, isOnPath } from "../lib/debian/debian-packages.ts";
 
@@ -27,9 +28,9 @@ export async function chooseEngine(
       const cause = `cannot download the newest Docker Engine (${describeError(error)})`;
       throw new Error(`${cause}; try again, or pass --engine installed`);
     });
-    process.env["PATH"] = `${path}:${process.env["PATH"]}`;
+    prependToPath(path);
   }
   process.env["SWARMKIT_TEST_ENGINE_BINARY"] = "dockerd";
-  const { stdout } = await runOrThrow("dockerd", ["--version"]);
+  const { stdout } = await runOrThrow("dockerd", ["--version"], { environment });
   return /\d+\.[\d.]+/.exec(stdout)?.[0] ?? stdout.trim();
 }
