@@ -31,6 +31,7 @@ import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureNewWorker } from "./bench/idle-new-worker.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureImagePush } from "./bench/image-push.ts";
+import { measureKernelAccess } from "./bench/kernel-access.ts";
 import { measureKilledDeployments } from "./bench/killed-deployments.ts";
 import { measureLists } from "./bench/lists.ts";
 import { measureLogSearch } from "./bench/log-search.ts";
@@ -109,6 +110,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "idle-cpu": measureIdleCpu,
   "idle-cron": measureIdleCron,
   "image-push": measureImagePush,
+  "kernel-access": measureKernelAccess,
   "killed-deployments": measureKilledDeployments,
   lists: measureLists,
   "mass-join": measureMassJoin,
@@ -141,6 +143,7 @@ const onlyWhenNamed: readonly string[] = ["churn", "faults", "idle-cpu", "killed
 const pairedNames: readonly string[] = [
   "failover",
   "idle-memory",
+  "kernel-access",
   "networks",
   "node-ls",
   "replicated-writes",

@@ -57,7 +57,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/task"),
   ),
   networks: area(
-    `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kept-identity kernel-checksum nat* overlay-*
+    `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kept-identity kernel-* nat* overlay-*
      redis-cluster rented-hosts restarts steady-calls`,
     core("allocator endpoints network"),
     shell("worker/network"),

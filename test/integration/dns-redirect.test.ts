@@ -2,7 +2,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { redirectQueries } from "../../packages/swarmd/src/shell/worker/network/dns/sandbox.ts";
+import {
+  findResolverPorts,
+  redirectQueries,
+} from "../../packages/swarmd/src/shell/worker/network/dns/sandbox.ts";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
@@ -36,10 +39,10 @@ test.runIf(hasNetworkLabFor("the DNS redirect"))(
     onTestFinished(() => void child.kill());
     await once(child.stdout, "data");
     const path = `/proc/${child.pid}/ns/net`;
-    const redirect = { containerAddress: "10.0.0.2", serverAddress: "10.0.0.3" };
-    for (let count = 0; count < 40; count++) {
-      expect(await redirectQueries(path, redirect, true)).toBe(true);
-    }
+    const ports = { udp: 4001, tcp: 4002 };
+    for (let count = 0; count < 40; count++) expect(await findResolverPorts(path)).toEqual(ports);
+    const redirect = { containerAddress: "10.0.0.2", serverAddress: "10.0.0.3", ports };
+    await redirectQueries(redirect, { sandbox: path, hasVersion4: true, isTrusted: true });
     const { stdout } = await runOrThrow("nsenter", [`--net=${path}`, "nft", "list", "ruleset"]);
     expect(stdout).toMatch(/udp .* dnat to 127.0.0.11:4001.*tcp .* dnat to 127.0.0.11:4002/s);
   },

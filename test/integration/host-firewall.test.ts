@@ -32,14 +32,6 @@ const untilSeen = (name: string) =>
   hosts.until("the client's address", () => call(name), new RegExp(`^${client}$`));
 const untilInOrder = (name: string) =>
   hosts.until("the jumps", () => shell(name, "iptables -S FORWARD"), inOrder);
-const listMonitors = (name: string) =>
-  shell(
-    name,
-    "for file in $(grep -Elszx '(xtables-)?monitor' /proc/[0-9]*/cmdline); do xargs -0 < $file; done; :",
-  );
-/** Waits until swarmd has gone from polling the rules to listening for changes. */
-const untilMonitored = (name: string) =>
-  hosts.until("the monitors", () => listMonitors(name), /^ip monitor rule$/m);
 
 /** A point-to-point tunnel whose peer is routed by a separate table. */
 const vpn = (own: string, other: string, peer: string): string =>
@@ -91,7 +83,6 @@ describe.runIf(isPossible)("the routing mesh", () => {
   test("obeys DOCKER-USER after a firewall reload", async () => {
     const rule = "DOCKER-USER -i eth0 -p tcp -m conntrack --ctorigdstport 8080 -j REJECT";
     const reload = `*filter\n:FORWARD DROP\n:DOCKER-USER -\n-A ${rule}\nCOMMIT`;
-    await untilMonitored("one");
     await shell("one", `echo '${reload}' | iptables-restore`);
     await untilInOrder("one");
     await expect(call("one")).rejects.toThrow(/connect/);
@@ -156,21 +147,11 @@ describe.runIf(isPossible)("the routing mesh", () => {
 describe.runIf(isPossible)("swarmd", () => {
   test("restores its rules while another program bans addresses", async () => {
     await shell("one", "nft 'add table ip bans; add set ip bans banned { type ipv4_addr; }'");
-    let count = 0;
-    const ban = async () => {
-      count += 1;
-      await shell("one", `nft 'add element ip bans banned { 10.99.${count >> 8}.${count % 256} }'`);
-      return await listMonitors("one");
-    };
-    await hosts.until("the monitor that ignores bans", ban, /^nft monitor$/m);
+    await shell(
+      "one",
+      "for n in $(seq 50); do nft add element ip bans banned { 10.99.0.$n }; done",
+    );
     await shell("one", "iptables -F FORWARD");
     await untilInOrder("one");
-  });
-
-  test("leaves no monitor process behind when it is killed", async () => {
-    await untilMonitored("two");
-    const node = hosts.local.nodes.find(({ name }) => name === "two");
-    await node?.stop("SIGKILL");
-    await hosts.until("no monitor", () => listMonitors("two"), /^$/);
   });
 });

@@ -9,34 +9,27 @@ const source = new URL(
 );
 const header = `
 import { execFileSync } from "node:child_process";
-import { setTimeout } from "node:timers/promises";
-import { KernelChecksum, readFirewallChecksum as firewall } from "${source}";
+import { KernelChecksum, readFirewallChecksum } from "${source}";
 const run = (script) => execFileSync("sh", ["-ec", script]).toString();
-let now = 0;
-const open = () => new KernelChecksum({ clock: { now: () => now }, namespaces: ["net"], hasTunnel: false, hasIpsec: false, firewall });`;
+const open = (firewall) => new KernelChecksum({ clock: { now: () => 0 }, namespaces: ["net"], hasTunnel: false, hasIpsec: false, firewall });`;
 /** Prints the checksum after each of its arguments has run. */
 const program = `${header}
 for (const script of process.argv.slice(1)) {
   run(script);
-  console.log(await open().read() ?? "none");
+  const checksum = open(readFirewallChecksum);
+  console.log(await checksum.read() ?? "none");
+  checksum.close();
 }`;
 /** Runs each argument while the checksum is cached, and prints those that the monitors miss. */
 const monitoringProgram = `${header}
-const until = async (check) => {
-  for (const end = Date.now() + 10_000; Date.now() < end; await setTimeout(20)) if (await check()) return true;
-};
-const sockets = "cat /proc/net/netlink; nsenter --net=/run/netns/net cat /proc/net/netlink";
-const countListeners = () => run(sockets).match(/^\\w+ +\\d+ +\\d+ +(?!0{8})\\w{8} /gm)?.length ?? 0;
+import { HostRules } from "${new URL("host-rules.ts", source)}";
+const rules = new HostRules({});
 run(process.argv[1]);
+const checksum = open(() => rules.readFirewallChecksum());
 for (const script of process.argv.slice(2)) {
-  await until(() => countListeners() === 0);
-  const checksum = open();
-  if (!(await until(async () => (await checksum.read()) && countListeners() === 3))) throw new Error("no monitors");
-  now += 60_000;
   const before = await checksum.read();
   run(script);
-  if (!(await until(async () => (await checksum.read()) !== before))) console.log(script);
-  checksum.close();
+  if (before === (await checksum.read())) console.log(script);
 }`;
 
 const inside = "nsenter --net=/run/netns/net";
@@ -97,9 +90,7 @@ test.runIf(hasNetworkLabFor("the kernel checksum"))(
       "ip netns delete net",
     ];
     const node = [process.execPath, "--conditions=@swarmkit/source", "-e", monitoringProgram];
-    const { stdout } = await runOrThrow("unshare", ["--net", "--mount", ...node, ...steps], {
-      timeoutMs: 110_000,
-    });
+    const { stdout } = await runOrThrow("unshare", ["--net", "--mount", ...node, ...steps]);
     expect(stdout.trim()).toBe(unannounced);
   },
 );

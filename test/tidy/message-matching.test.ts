@@ -42,7 +42,6 @@ const foreign = [
   "backups/restic.ts",
   "base/http-request.ts",
   "client/dry-run.ts",
-  "dns/bind-inside.ts",
   "docker/create-container.ts",
   "docker/host-access.ts",
   "docker/image-puller.ts",

@@ -10,22 +10,27 @@ export const engineResolverPort = 65353;
 
 const table = "ip swarmkit-dns";
 
-/** IPv4 addresses in the overlay network that carries the container's queries. */
+/** The random ports of the engine's resolver, which are 0 until it has started. */
+export interface ResolverPorts {
+  readonly udp: number;
+  readonly tcp: number;
+}
+
+/** The addresses are the IPv4 addresses in the overlay network that carries the container's queries. */
 export interface DnsRedirect {
   readonly containerAddress: string;
   /** The node's own address, on which swarmd listens. */
   readonly serverAddress: string;
+  readonly ports: ResolverPorts;
 }
 
 /**
- * The script needs the variables `udp_port` and `tcp_port`, because the engine's resolver listens on random ports.
- *
  * - `queries` runs before the engine's own DNAT of port 53.
  * - The redirect requires `route_localnet`, so `arriving` drops external packets to or from loopback addresses.
  * - The path to the engine uses NAT, because rules may not rewrite packets in the namespaces of `userns-remap`. Its
  *   conntrack zone changes with the engine's port, or swarmd's socket would stay pinned to the old port after a restart.
  */
-export function redirectScript({ containerAddress, serverAddress }: DnsRedirect): string {
+export function redirectScript({ containerAddress, ports, serverAddress }: DnsRedirect): string {
   const engine = engineResolverAddress;
   const toEngine = (protocol: string): string =>
     `ip saddr ${serverAddress} ${protocol} dport ${engineResolverPort}`;
@@ -43,19 +48,19 @@ table ${table} {
   }
   chain arriving {
     type filter hook prerouting priority raw; policy accept;
-    iif lo accept
+    meta iiftype loopback accept
     ip saddr 127.0.0.0/8 drop
     ip daddr 127.0.0.0/8 drop
-    ${toEngine("udp")} ct zone set $udp_port
+    ${toEngine("udp")} ct zone set ${ports.udp}
   }
   chain forwarded {
     type nat hook prerouting priority -110; policy accept;
-    ${toEngine("udp")} dnat to ${engine} : $udp_port
-    ${toEngine("tcp")} dnat to ${engine} : $tcp_port
+    ${toEngine("udp")} dnat to ${engine} : ${ports.udp}
+    ${toEngine("tcp")} dnat to ${engine} : ${ports.tcp}
   }
   chain leaving {
     type filter hook output priority raw; policy accept;
-    ip saddr ${engine} ip daddr ${serverAddress} udp sport $udp_port ct zone set $udp_port
+    ip saddr ${engine} ip daddr ${serverAddress} udp sport ${ports.udp} ct zone set ${ports.udp}
   }
 }
 `;

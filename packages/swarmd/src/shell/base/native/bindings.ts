@@ -158,8 +158,10 @@ export function createNftContext(path: string): NftContext {
   const { create, free, isCurrent, run, silence } = loadNftables();
   // A newer `nft` can write sets that crash an older library.
   if (!isCurrent()) throw new Error("libnftables has been replaced");
-  const descriptor = predictNftDescriptor();
-  const context: unknown = openInNamespace(path, () => create(0));
+  const [descriptor, context] = openInNamespace(path, (): [number, unknown] => [
+    predictNftDescriptor(),
+    create(0),
+  ]);
   // The library does not reveal its socket, and another thread may have taken the predicted descriptor.
   if (protocolOf(descriptor) !== netlinkProtocols.netfilter || silence(context) !== 0) {
     free(context);

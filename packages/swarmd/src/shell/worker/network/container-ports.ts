@@ -14,7 +14,7 @@ import type { SwarmDns } from "./dns/swarm-dns.ts";
 import type { JoinedPort, NetworkPorts } from "./engine-plugin.ts";
 import type { KernelNetworks } from "./kernel-networks.ts";
 import { changeLinks } from "./kernel-tools.ts";
-import { hasHostInterface } from "./namespaces.ts";
+import { hasInterface } from "./namespaces.ts";
 import type { Port } from "./network-namespace.ts";
 
 /** How long to wait for an endpoint record. A task can arrive before the manager has sent it. */
@@ -28,6 +28,8 @@ export interface ContainerPortsOptions {
   readonly dns: Pick<SwarmDns, "addressOf" | "join" | "leave">;
   /** Whether the address is assigned to a task on this node. */
   readonly isMet: (address: string) => boolean;
+  /** Whether the address belongs to a task that cannot change the rules in its namespace. */
+  readonly isConfined: (address: string) => boolean;
   /** Called when the container with this address has left. Any work that it starts is not awaited. */
   readonly left: (address: string) => void;
 }
@@ -105,7 +107,8 @@ export class ContainerPorts implements NetworkPorts {
     await removeInterface(iface);
     await namespace.addPort(port);
     const endpoint = { endpointId, networkId, address, serverAddress, hasVersion4 };
-    await this.#options.dns.join(sandbox, endpoint, iface);
+    const isTrusted = this.#options.isConfined(address);
+    await this.#options.dns.join(sandbox, endpoint, { iface, isTrusted });
     this.#options.attached.joined(endpointId, name);
     // Queries to 127.0.0.11 are IPv4 in any network.
     const routes = hasVersion4 ? otherSubnetsOf(namespace.plan, address) : [`${serverAddress}/32`];
@@ -153,7 +156,7 @@ function interfaceOf(endpointId: string): string {
 }
 
 async function removeInterface(iface: string): Promise<void> {
-  if (hasHostInterface(iface)) await changeLinks([`link del ${iface}`], { isForced: true });
+  if (hasInterface(iface)) await changeLinks([`link del ${iface}`], { isForced: true });
 }
 
 /** Returns the IPv4 address that managers track. On an IPv6-only network, the engine knows only the IPv6 address. */

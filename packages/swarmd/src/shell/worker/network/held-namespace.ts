@@ -2,9 +2,8 @@
 // removal of its name. After `ip netns delete`, the name is restored for the same namespace.
 import { execFile } from "node:child_process";
 import { type FileHandle, open, stat } from "node:fs/promises";
-import { join } from "node:path";
 import { promisify } from "node:util";
-import { changeLinks, namespacesDirectory } from "./kernel-tools.ts";
+import { changeLinks, namespacePath } from "./kernel-tools.ts";
 import { isNamespace } from "./namespace-paths.ts";
 import { listLinks, removeNamespace, type ShownLink } from "./namespaces.ts";
 
@@ -19,7 +18,7 @@ export class HeldNamespace {
 
   /** Returns the interfaces of an existing namespace, or creates the namespace and returns undefined. */
   async open(): Promise<readonly ShownLink[] | undefined> {
-    const path = join(namespacesDirectory, this.#name);
+    const path = namespacePath(this.#name);
     const named = await stat(path).catch(() => undefined);
     const held = await this.#handle?.stat();
     if (held !== undefined && (named?.ino !== held.ino || named.dev !== held.dev)) {

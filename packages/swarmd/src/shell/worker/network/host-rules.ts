@@ -16,7 +16,9 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { type Revision, RevisionCache } from "../../base/revision-cache.ts";
+import { readKernelFile } from "../executor/kernel-file.ts";
 import { readFirewallChecksum } from "./kernel-checksum.ts";
+import { KernelMonitor } from "./kernel-monitor.ts";
 import {
   changeFirewall,
   changeIpv6Rules,
@@ -26,7 +28,6 @@ import {
   readKernel,
 } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
-import { RuleMonitor } from "./rule-monitor.ts";
 import { watchRules } from "./watch-rules.ts";
 
 const problemKey = "iptables";
@@ -50,7 +51,7 @@ export class HostRules {
   readonly #options: HostRulesOptions;
   /** The last applied rules, or undefined if the host's state is unknown. */
   #last: WantedHostRules | undefined;
-  #revision: Revision;
+  readonly #monitor = new KernelMonitor(["nftables", "routingRules"]);
   readonly #firewall = new RevisionCache<string | undefined>();
 
   constructor(options: HostRulesOptions) {
@@ -77,30 +78,33 @@ export class HostRules {
 
   /** Calls `changed` when a program has changed the FORWARD chain or the routing rules. */
   async watch(changed: () => void, signal: AbortSignal): Promise<void> {
-    const monitor = new RuleMonitor();
     await watchRules({
       clock: this.#options.clock,
       signal,
+      monitor: {
+        readRevision: () => this.#readRevision(),
+        awaitChange: (revision) => this.#monitor.awaitChange(revision, signal),
+      },
       readChecksum: readHostRulesChecksum,
-      awaitChange: () => monitor.awaitChange(signal),
-      changed: () => {
-        changed();
-        this.checkFirewall();
-      },
-      monitored: (revision) => {
-        this.#revision = revision;
-        this.checkFirewall();
-      },
+      changed,
+      mayHaveChanged: () => this.checkFirewall(),
     });
+    this.#monitor.close();
   }
 
   checkFirewall(): void {
-    this.#options.checkFirewall?.(this.#revision);
+    this.#options.checkFirewall?.(this.#readRevision());
   }
 
   /** Runs no programs while the monitor reports no change. */
   async readFirewallChecksum(): Promise<string | undefined> {
-    return await this.#firewall.get(this.#revision, readFirewallChecksum);
+    return await this.#firewall.get(this.#readRevision(), readFirewallChecksum);
+  }
+
+  #readRevision(): Revision {
+    // The legacy iptables backend announces nothing.
+    const isLegacy = readKernelFile("/proc/net/ip_tables_names").includes("filter");
+    return isLegacy ? undefined : this.#monitor.readRevision();
   }
 
   /** A failure does not block network setup, because a host that forwards by default does not need the rules. */

@@ -1,15 +1,19 @@
 // Summarizes the kernel state that overlay networks depend on, without the parts that change with time or traffic.
-import { setMaxListeners } from "node:events";
 import { statSync } from "node:fs";
+import type { Millis } from "../../../core/lib/time.ts";
 import { tunnelInterface } from "../../../core/network/encryption.ts";
 import { bridgeInterface } from "../../../core/network/kernel-network.ts";
 import { meshLink } from "../../../core/network/mesh-rules.ts";
 import { routeTables } from "../../../core/network/routing-rules.ts";
 import type { Clock } from "../../base/clock.ts";
+import { openInNamespace } from "../../base/native/bindings.ts";
+import { RevisionCache } from "../../base/revision-cache.ts";
 import { readKernelFile } from "../executor/kernel-file.ts";
-import { namespacesDirectory, readChecksum } from "./kernel-tools.ts";
-import { MonitoredChecksum, type MonitoredChecksumOptions } from "./monitored-checksum.ts";
-import { awaitHostChange, awaitNamespaceChange } from "./rule-monitor.ts";
+import { KernelMonitor, type Topic } from "./kernel-monitor.ts";
+import { namespacePath, readChecksum } from "./kernel-tools.ts";
+
+/** Bounds the life of a change that the kernel does not announce. */
+const reuseMsMax: Millis = 600_000;
 
 export interface ChecksumScope {
   readonly clock: Clock;
@@ -31,51 +35,70 @@ const ipv4Settings = [
   "src_valid_mark",
 ];
 
+const hostTopics: readonly Topic[] = ["addresses", "links", "routes", "routingRules"];
+const namespaceTopics: readonly Topic[] = [...hostTopics, "neighbors", "nftables", "settings"];
+
+/** The checksum of one namespace, which is reused while its monitor is silent, so that an idle node runs no programs. */
+interface Part {
+  readonly monitor: KernelMonitor;
+  readonly cache: RevisionCache<string | undefined>;
+  readonly read: () => Promise<string | undefined>;
+}
+
 export class KernelChecksum {
   readonly #scope: ChecksumScope;
   readonly #paths: readonly string[];
-  readonly #parts: readonly MonitoredChecksum[];
-  readonly #closing = new AbortController();
+  readonly #parts: readonly Part[];
+  readonly #createdAt: Millis;
 
   constructor(scope: ChecksumScope) {
-    const { clock, namespaces } = scope;
-    const { signal } = this.#closing;
-    setMaxListeners(0, signal);
-    const part = (
-      script: string,
-      awaitChange: MonitoredChecksumOptions["awaitChange"],
-    ): MonitoredChecksum =>
-      new MonitoredChecksum({ clock, signal, awaitChange, read: () => readChecksum(script) });
     this.#scope = scope;
-    this.#paths = namespaces.map((name) => `${namespacesDirectory}/${name}`);
+    this.#createdAt = scope.clock.now();
+    this.#paths = scope.namespaces.map(namespacePath);
     this.#parts = [
-      part(hostScript, awaitHostChange),
-      ...this.#paths.map((path) =>
-        part(`nsenter --net=${path} -- sh -ec '${namespaceScript}'`, () =>
-          awaitNamespaceChange(path, signal),
-        ),
-      ),
-    ];
+      { monitor: new KernelMonitor(hostTopics), read: () => readChecksum(hostScript) },
+      ...this.#paths.map((path) => ({
+        monitor: new KernelMonitor(namespaceTopics, path),
+        read: () => readNamespace(path),
+      })),
+    ].map((part) => ({ ...part, cache: new RevisionCache() }));
   }
 
   /** Returns undefined if a namespace or its rules cannot be read. */
   async read(): Promise<string | undefined> {
     // The kernel does not announce changes of namespace names, of most sysctls, or of WireGuard's peers.
-    const values = [
-      ...this.#paths.map(readInode),
-      ...hostSettings.map((path) => readKernelFile(`/proc/sys/net/${path}`).trim()),
-    ];
+    const values = [...this.#paths.map(readInode), readSettings(hostSettings)];
     const encryption = encryptionScript(this.#scope);
     if (encryption !== "") values.push(await readChecksum(encryption));
-    for (const part of this.#parts) values.push(await part.read());
+    const period = Math.floor((this.#scope.clock.now() - this.#createdAt) / reuseMsMax);
+    for (const { cache, monitor, read } of this.#parts) {
+      const revision = monitor.readRevision();
+      values.push(
+        await cache.get(revision === undefined ? undefined : `${revision} ${period}`, read),
+      );
+    }
     values.push(await this.#scope.firewall());
     return values.includes(undefined) ? undefined : values.join();
   }
 
   /** Stops the monitors, which keep their namespaces alive. */
   close(): void {
-    this.#closing.abort();
+    for (const { monitor } of this.#parts) monitor.close();
   }
+}
+
+async function readNamespace(path: string): Promise<string | undefined> {
+  const checksum = await readChecksum(`nsenter --net=${path} -- sh -ec '${namespaceScript}'`);
+  try {
+    return checksum && checksum + openInNamespace(path, () => readSettings(namespaceSettings));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Not every namespace has every interface. */
+function readSettings(paths: readonly string[]): string {
+  return paths.map((path) => ` ${readKernelFile(`/proc/sys/net/${path}`).trim()}`).join("");
 }
 
 function readInode(path: string): string | undefined {
@@ -97,12 +120,12 @@ const namespaceScript = [
   showByIp(["address", "rule", "route show table all", "neigh show nud permanent"]),
   "bridge fdb show",
   "nft --stateless list ruleset",
-  showSettings([
-    ...ipv4SettingsOf(["all", "default", bridgeInterface, meshLink.inside.iface]),
-    ...["accept_ra", "disable_ipv6", "forwarding"].map((s) => `ipv6/conf/${bridgeInterface}/${s}`),
-    "bridge/bridge-nf-call-ip*",
-  ]),
 ].join("\n");
+const namespaceSettings = [
+  ...ipv4SettingsOf(["all", "default", bridgeInterface, meshLink.inside.iface]),
+  ...["accept_ra", "disable_ipv6", "forwarding"].map((s) => `ipv6/conf/${bridgeInterface}/${s}`),
+  ...["iptables", "ip6tables"].map((tool) => `bridge/bridge-nf-call-${tool}`),
+];
 
 /** Omits the routes of other programs, of which a host can have millions. A table does not exist until it has had a route. */
 const hostScript = showByIp(
@@ -128,11 +151,4 @@ function showByIp(commands: readonly string[], onFailure = ""): string {
 
 function ipv4SettingsOf(interfaces: readonly string[]): readonly string[] {
   return interfaces.flatMap((iface) => ipv4Settings.map((name) => `ipv4/conf/${iface}/${name}`));
-}
-
-/** Uses only shell builtins. Not every namespace has every interface. */
-function showSettings(paths: readonly string[]): string {
-  return `cd /proc/sys/net; for path in ${paths.join(" ")}; do
-  value=; read -r value < $path || :; echo $value
-done`;
 }

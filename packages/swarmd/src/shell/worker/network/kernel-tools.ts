@@ -1,4 +1,4 @@
-// All changes to kernel networking go through this module, which runs iproute2 and nftables in batches.
+// Runs the programs that configure kernel networking: iproute2 and nftables in batches, iptables, conntrack and wg.
 import { execFile } from "node:child_process";
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -9,6 +9,7 @@ import {
 } from "../../../core/network/stale-flows.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { locateSandbox } from "./namespace-paths.ts";
+import { tryLibrary } from "./rule-library.ts";
 import { ToolShell } from "./tool-shell.ts";
 
 const toolTimeoutMs: Millis = 30_000;
@@ -19,9 +20,6 @@ const signalStatusMin = 128;
 /** The directory in which iproute2 keeps named namespaces. */
 export const namespacesDirectory = "/run/netns";
 
-/** EX_TEMPFAIL. */
-export const notYetStatus = 75;
-
 const shell = new ToolShell();
 
 /** A tool failed or is not installed. */
@@ -29,15 +27,32 @@ export class KernelError extends Error {
   override readonly name = "KernelError";
 }
 
-/** Selects a named namespace. The default is swarmd's own. */
+/** Selects a network namespace. The default is swarmd's own. */
 export interface NamespaceOption {
+  /** The name of one that swarmd has created. */
   readonly namespace?: string | undefined;
+  /** A container's `SandboxKey`. */
+  readonly sandbox?: string;
+}
+
+interface BatchOptions extends Pick<NamespaceOption, "namespace"> {
+  readonly isForced?: boolean;
+}
+
+export function namespacePath(namespace: string): string {
+  return `${namespacesDirectory}/${namespace}`;
+}
+
+/** Returns undefined for swarmd's own namespace. */
+export function pathOf({ namespace, sandbox }: NamespaceOption): string | undefined {
+  if (sandbox !== undefined) return locateSandbox(sandbox);
+  return namespace === undefined ? undefined : namespacePath(namespace);
 }
 
 /** Runs commands with `ip -batch`. With `isForced`, failing commands are ignored. */
 export async function changeLinks(
   lines: readonly string[],
-  { namespace, isForced = false }: NamespaceOption & { readonly isForced?: boolean } = {},
+  { namespace, isForced = false }: BatchOptions = {},
 ): Promise<void> {
   if (lines.length === 0) return;
   const force = isForced ? ["-force"] : [];
@@ -52,24 +67,35 @@ export async function changeIpv6Rules(lines: readonly string[]): Promise<void> {
 /** Runs commands with `bridge -batch`. */
 export async function changeBridge(
   lines: readonly string[],
-  { namespace, isForced = false }: NamespaceOption & { readonly isForced?: boolean } = {},
+  { namespace, isForced = false }: BatchOptions = {},
 ): Promise<void> {
   if (lines.length === 0) return;
   const force = isForced ? ["-force"] : [];
   await change("bridge", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
 }
 
-/** Runs one nftables transaction. */
-export async function changeRules(script: string, target: NamespaceOption = {}): Promise<void> {
+/**
+ * Runs one nftables transaction. `isTrusted` means that only swarmd and the engine can have written the namespace's ruleset.
+ * Any other ruleset is parsed in a child process, because it could crash or exploit the parser.
+ */
+export async function changeRules(
+  script: string,
+  target: NamespaceOption & { readonly isTrusted?: boolean } = {},
+): Promise<void> {
   if (script === "") return;
+  const { isTrusted = target.namespace !== undefined } = target;
+  const path = pathOf(target);
+  if (isTrusted && path !== undefined && (await tryLibrary(script, path))) return;
   await change(...within(target, "nft", ["-f", "-"]), [script]);
 }
 
-/** Runs a shell script in the network namespace at a path. False when it exits with `notYetStatus`. */
-export async function runInside(path: string, script: string, input: string): Promise<boolean> {
-  const words = [`--net=${locateSandbox(path)}`, "--", "sh", "-ec", script];
-  const { complaint, status } = await shell.run("nsenter", words, input);
-  if (status === 0 || status === notYetStatus) return status === 0;
+/** Runs a shell script in a container's network namespace, and returns the first line of its standard error. */
+export async function runInside(sandbox: string, script: string, input = ""): Promise<string> {
+  const { complaint, status } = await shell.run(
+    ...within({ sandbox }, "sh", ["-ec", script]),
+    input,
+  );
+  if (status === 0) return complaint;
   throw new KernelError(complaint || `exit status ${status}`);
 }
 
@@ -78,27 +104,11 @@ export async function hasTable(table: string): Promise<boolean> {
   return (await run("nft", ["list", "tables"], [])).split("\n").includes(`table ${table}`);
 }
 
-/** Applies `sysctl` settings. */
-export async function changeSettings(
-  settings: readonly string[],
-  target: NamespaceOption = {},
-): Promise<void> {
-  await change(...within(target, "sysctl", ["-qw", ...settings]), []);
-}
-
-/** Like `changeSettings`, but ignores settings that the kernel lacks. */
-export async function changeKnownSettings(
-  settings: readonly string[],
-  target: NamespaceOption = {},
-): Promise<void> {
-  await change(...within(target, "sysctl", ["-qew", ...settings]), []);
-}
-
 /** Returns the parsed output of `ip -json` or `bridge -json`. */
 export async function readKernel<Shown>(
   tool: "ip" | "bridge",
   words: readonly string[],
-  { namespace }: NamespaceOption = {},
+  { namespace }: Pick<NamespaceOption, "namespace"> = {},
 ): Promise<readonly Shown[]> {
   const text = await run(tool, [...inNamespace(namespace), "-json", ...words], []);
   return text.trim() === "" ? [] : (JSON.parse(text) as readonly Shown[]);
@@ -181,7 +191,7 @@ export async function readChecksum(script: string): Promise<string | undefined> 
 }
 
 /** Tries to load the module; the caller checks the result. Leaves a rule in the namespace, which must be a temporary one. */
-export async function loadBridgeNetfilter(target: Required<NamespaceOption>): Promise<void> {
+export async function loadBridgeNetfilter(target: { readonly namespace: string }): Promise<void> {
   await change("modprobe", ["br_netfilter"], [], true);
   // A container has no modprobe. For this match the kernel loads the module itself, with the host's modprobe.
   const rule = ["-w", "-A", "FORWARD", "-m", "physdev", "--physdev-is-bridged"];
@@ -239,20 +249,13 @@ function inNamespace(namespace: string | undefined): readonly string[] {
 
 /** `nsenter` changes only the network namespace, whereas `ip netns exec` would also hide cgroups. */
 function within(
-  { namespace }: NamespaceOption,
+  target: NamespaceOption,
   program: string,
   words: readonly string[],
 ): [string, readonly string[]] {
-  if (namespace === undefined) return [program, words];
-  return ["nsenter", [`--net=${namespacesDirectory}/${namespace}`, "--", program, ...words]];
-}
-
-/** Returns the command that runs Node.js in a namespace, because a running process cannot enter one. */
-export function nodeWithin(
-  namespace: string,
-  ...words: readonly string[]
-): [string, readonly string[]] {
-  return within({ namespace }, process.execPath, words);
+  const path = pathOf(target);
+  if (path === undefined) return [program, words];
+  return ["nsenter", [`--net=${path}`, "--", program, ...words]];
 }
 
 /** Runs a tool through the persistent shell, for the frequent changes that endpoints cause. */

@@ -1,12 +1,10 @@
 // Probes local tasks in the routing mesh for source IP preservation: finds the address at which the host reaches each
 // container, and checks that it replies to external clients on that path.
 
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { once } from "node:events";
 import type { Task } from "@swarmkit/proto/types";
 import { formatSubnet, parseSubnet } from "@swarmkit/spec";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
-import { privilegedPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
@@ -15,13 +13,17 @@ import type { OwnTasks } from "../../../core/network/mesh-source-ip.ts";
 import { namespaceOf } from "../../../core/network/network-plan.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { hasTable, nodeWithin, readKernel } from "./kernel-tools.ts";
+import { hasTable, namespacePath, readKernel } from "./kernel-tools.ts";
+import { connectInside } from "./namespace-sockets.ts";
 import type { ShownAddresses } from "./namespaces.ts";
+import { isNetAdmin } from "./net-admin.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import { restoreClientAddresses } from "./stale-flows.ts";
 
 /** Matches the names of the engine's bridge interfaces. */
 const engineBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
+/** The discard port, which is rarely used. */
+const probePort = 9;
 const answerMsMax: Millis = 2000;
 /** Nothing announces a change inside a container, so every twentieth periodic check probes anyway. */
 const skippedChecksMax = 19;
@@ -37,7 +39,7 @@ const droppedByEngine: NetworkProblem = {
 };
 const droppedByFirewall: NetworkProblem = {
   why: `${sourceIpLost}: a firewall on the host or in a container drops swarmd's probe`,
-  remedy: `allow forwarding from ${meshLink.host.iface} to docker_gwbridge, and TCP from ${probeAddress} to port 9 of the tasks named in swarmd's log`,
+  remedy: `allow forwarding from ${meshLink.host.iface} to docker_gwbridge, and TCP from ${probeAddress} to port ${probePort} of the tasks named in swarmd's log`,
   affectsPaths: false,
 };
 
@@ -59,7 +61,7 @@ export class MeshTasks {
   #noted: ReadonlySet<string> = new Set();
   /** IDs of the tasks that did not answer the last probe. */
   #silent: ReadonlySet<string> = new Set();
-  /** IDs of the tasks that may change their own routes and firewall, as a VPN client does. */
+  /** IDs of the tasks that may change their own routes and firewall. */
   readonly #netAdmins = new Set<string>();
   #skippedChecks = 0;
   #hasRunContainer = false;
@@ -88,12 +90,8 @@ export class MeshTasks {
     return this.#hasFailed || [...this.#noted].some(mayChange);
   }
 
-  taskAdded({ id, spec: { container } }: Task): void {
-    if (container === undefined) return;
-    const hasCapability = container.capabilityAdd.some((name) =>
-      /^(CAP_)?(NET_ADMIN|ALL)$/i.test(name),
-    );
-    if (hasCapability || readTaskPolicy(privilegedPolicy, container)) this.#netAdmins.add(id);
+  taskAdded(task: Task): void {
+    if (isNetAdmin(task)) this.#netAdmins.add(task.id);
   }
 
   /** The engine creates its gateway bridge, whose subnet the mesh must know, for the first container on an overlay network. */
@@ -222,25 +220,25 @@ async function readHostSubnets(): Promise<readonly string[]> {
   return subnets.map(formatSubnet).sort();
 }
 
-/** Connects to the rarely used discard port. A refused connection counts as a reply. */
-const program = `
-const { connect } = require("node:net");
-const [, from, ...addresses] = process.argv;
-for (const host of addresses) {
-  const socket = connect({ host, port: 9, localAddress: from, timeout: ${answerMsMax} });
-  const answer = () => { process.stdout.write(host + "\\n"); socket.destroy(); };
-  socket.on("connect", answer).on("timeout", () => socket.destroy());
-  socket.on("error", ({ code }) => code === "ECONNREFUSED" && answer());
-}
-`;
-
 /** Probes tasks from the ingress namespace as an external client, and returns the addresses that reply. */
 async function askTasks(
   namespace: string,
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
-  if (addresses.length === 0) return new Set();
-  const command = nodeWithin(namespace, "-e", program, probeAddress, ...addresses);
-  const { stdout } = await promisify(execFile)(...command);
-  return new Set(stdout.split("\n").filter((line) => line !== ""));
+  const answers = await Promise.all(addresses.map((host) => probe(namespace, host)));
+  return new Set(addresses.filter((_, index) => answers[index]));
+}
+
+/** A refused connection counts as a reply. */
+async function probe(namespace: string, host: string): Promise<boolean> {
+  const destination = { host, port: probePort, localAddress: probeAddress };
+  const socket = connectInside(namespacePath(namespace), destination);
+  try {
+    await once(socket, "connect", { signal: AbortSignal.timeout(answerMsMax) });
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ECONNREFUSED";
+  } finally {
+    socket.destroy();
+  }
 }

@@ -1,15 +1,19 @@
 // The DNS sockets of each overlay network, on the node's own address there.
-import type { RemoteInfo } from "node:dgram";
+import type { RemoteInfo, Socket } from "node:dgram";
 import { bare } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
-import { surviveFailedAccepts } from "../../base/listen.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { sendDatagram } from "../../base/send-datagram.ts";
 import { isResponse } from "../../dns/dns-message.ts";
 import { serveConnections } from "../../dns/serve-connections.ts";
-import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
+import { killOrphans } from "./dns/orphans.ts";
 import type { DnsClient } from "./dns/responder.ts";
+import { KernelError, namespacePath } from "./kernel-tools.ts";
+import { bindInside, listenInside } from "./namespace-sockets.ts";
 import { PathQueries } from "./path-queries.ts";
+
+const dnsPort = 53;
 
 export type ServedNetwork = Pick<
   NetworkPlan,
@@ -24,7 +28,7 @@ export interface NameServersOptions {
 }
 
 interface Listener {
-  readonly udp: InsideSockets["udp"];
+  readonly udp: Socket;
   readonly closeTcp: () => void;
 }
 
@@ -52,7 +56,7 @@ export class NameServers {
     return [...this.#servers.values()].map(({ network }) => network);
   }
 
-  socketOf(networkId: string): InsideSockets["udp"] | undefined {
+  socketOf(networkId: string): Socket | undefined {
     return this.#servers.get(networkId)?.sockets[0]?.udp;
   }
 
@@ -70,12 +74,15 @@ export class NameServers {
     const addresses = hasVersion4 || !version6Address ? [address] : [address, version6Address];
     const sockets: Listener[] = [];
     try {
-      for (const own of addresses) {
-        sockets.push(this.#listen(await bindInside(namespace, bare(own)), network));
-      }
-    } catch (error) {
+      for (const own of addresses) sockets.push(await this.#listen(bare(own), network));
+    } catch (cause) {
       closeAll(sockets);
-      throw error;
+      // The next attempt finds the port free.
+      if ((cause as NodeJS.ErrnoException).code === "EADDRINUSE")
+        await killOrphans(namespacePath(namespace));
+      throw new KernelError(`cannot serve DNS in namespace ${namespace}: ${messageOf(cause)}`, {
+        cause,
+      });
     }
     this.#servers.set(id, { network, sockets });
     return true;
@@ -86,7 +93,23 @@ export class NameServers {
     this.#servers.delete(networkId);
   }
 
-  #listen({ tcp, udp: socket }: InsideSockets, network: ServedNetwork): Listener {
+  async #listen(address: string, network: ServedNetwork): Promise<Listener> {
+    const { namespace } = network;
+    const path = namespacePath(namespace);
+    const socket = bindInside(path, address, dnsPort);
+    this.#receive(socket, network);
+    try {
+      const closeTcp = serveConnections(await listenInside(path, address, dnsPort), (query, from) =>
+        this.#options.respond(query, { address: from, transport: "tcp", namespace, socket }),
+      );
+      return { udp: socket, closeTcp };
+    } catch (error) {
+      socket.close();
+      throw error;
+    }
+  }
+
+  #receive(socket: Socket, network: ServedNetwork): void {
     const { id, namespace } = network;
     const own = bare(network.address);
     socket.on("message", (message, from) => {
@@ -101,11 +124,6 @@ export class NameServers {
       void this.#answerDatagram(message, client, from.port);
     });
     socket.on("error", () => this.stop(id));
-    surviveFailedAccepts(tcp);
-    const closeTcp = serveConnections(tcp, (query, address) =>
-      this.#options.respond(query, { address, transport: "tcp", namespace, socket }),
-    );
-    return { udp: socket, closeTcp };
   }
 
   async #answerDatagram(query: Buffer, client: DnsClient, port: number): Promise<void> {

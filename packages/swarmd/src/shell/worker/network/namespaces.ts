@@ -48,8 +48,8 @@ export async function readLinkMtu(address: string): Promise<number | undefined> 
   return links.find((link) => link.addr_info.some(({ local }) => local === address))?.mtu;
 }
 
-/** Unlike sysfs, this directory always shows the reader's network namespace. */
-export function hasHostInterface(iface: string): boolean {
+/** Unlike sysfs, this directory shows the network namespace that the caller is in. */
+export function hasInterface(iface: string): boolean {
   return existsSync(`/proc/sys/net/ipv4/conf/${iface}`);
 }
 

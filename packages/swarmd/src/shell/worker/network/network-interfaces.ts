@@ -8,13 +8,13 @@ import { bare } from "../../../core/network/addresses.ts";
 import { tunnelInterface } from "../../../core/network/encryption.ts";
 import { addAddress, bridgeInterface } from "../../../core/network/kernel-network.ts";
 import { anySource, type NetworkPlan, otherSubnetsOf } from "../../../core/network/network-plan.ts";
+import { homeNamespacePath } from "../../base/native/bindings.ts";
+import { changeSettings } from "./kernel-settings.ts";
 import {
   changeBridge,
-  changeKnownSettings,
   changeLinks,
-  changeSettings,
+  namespacePath,
   namespacesDirectory,
-  notYetStatus,
   runInside,
   setGroTimeout,
 } from "./kernel-tools.ts";
@@ -68,7 +68,7 @@ export async function setUpInterfaces(
     { namespace },
   );
   await changeSettings(settings, { namespace });
-  await changeKnownSettings(bridgesDecide, { namespace });
+  await changeSettings(bridgesDecide, { namespace, isOptional: true });
   if (version6Address !== undefined) {
     // The host may disable IPv6 on new interfaces by default.
     await changeSettings(ipv6Settings, { namespace });
@@ -212,14 +212,15 @@ async function removeLeftoverTunnel(iface: string): Promise<boolean> {
   if (paths.length === 0) return false;
   // `ip` shows the namespace that carries a tunnel's packets only if that namespace has a name.
   const name = `sk-probe-host-${process.pid}`;
-  await changeLinks([`netns attach ${name} ${process.pid}`], { isForced: true });
+  await runInside(homeNamespacePath(), `ip netns attach ${name} $$ || :`);
   // Another swarmd in its own network namespace uses the same interface names.
   const script = `
-owner=$(ip -oneline link show ${iface} type vxlan | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
-[ "${namespacesDirectory}/$owner" -ef ${namespacesDirectory}/${name} ] || exit ${notYetStatus}
-ip link del ${iface}`;
+owner=$(ip -oneline link show ${iface} type vxlan 2> /dev/null | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
+[ "${namespacesDirectory}/$owner" -ef ${namespacePath(name)} ] || exit 0
+ip link del ${iface}
+echo deleted >&2`;
   try {
-    for (const path of paths) if (await runInside(path, script, "")) return true;
+    for (const path of paths) if ((await runInside(path, script)) === "deleted") return true;
     return false;
   } finally {
     await removeNamespace(name);
@@ -228,7 +229,7 @@ ip link del ${iface}`;
 
 /** Returns one path for each namespace that has a process and this interface, except those of current networks. */
 async function findNamespacesWith(iface: string): Promise<readonly string[]> {
-  const named = (await listOurs()).map((name) => stat(`${namespacesDirectory}/${name}`));
+  const named = (await listOurs()).map((name) => stat(namespacePath(name)));
   const seen = new Set((await Promise.all(named)).map(({ ino }) => ino));
   const paths: string[] = [];
   for (const pid of (await readdir("/proc")).filter((name) => /^\d+$/.test(name))) {

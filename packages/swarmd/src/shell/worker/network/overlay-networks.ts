@@ -30,6 +30,7 @@ import { HostSetup } from "./host-setup.ts";
 import { KernelNetworks } from "./kernel-networks.ts";
 import { MeshTasks } from "./mesh-tasks.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
+import { isNetAdmin } from "./net-admin.ts";
 import { type NetworkedEngine, repairEngine } from "./networked-engine.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
 import { createPeerProbes } from "./peer-probes.ts";
@@ -55,7 +56,7 @@ export interface OverlayNetworksOptions {
 export class OverlayNetworks implements HostNetworks {
   readonly #options: OverlayNetworksOptions;
   /** The addresses of local tasks, from before their containers are created until they are removed. */
-  readonly #met = new Set<string>();
+  readonly #met = new Map<string, { readonly isConfined: boolean }>();
   /** Tasks that reserve addresses for standalone containers, which can leave and join any number of times. */
   readonly #reservations = new Set<Task>();
   readonly #endpoints: NodeEndpoints;
@@ -301,8 +302,10 @@ export class OverlayNetworks implements HostNetworks {
   meet(task: Task): void {
     this.#dns.taskAdded(task);
     this.#meshTasks.taskAdded(task);
-    for (const { addresses } of task.networks) {
-      for (const address of addresses) this.#met.add(bare(address));
+    for (const address of task.networks.flatMap(({ addresses }) => addresses.map(bare))) {
+      // A replica's tasks can share an address.
+      const isConfined = !isNetAdmin(task) && this.#met.get(address)?.isConfined !== false;
+      this.#met.set(address, { isConfined });
     }
   }
 
@@ -411,6 +414,8 @@ export class OverlayNetworks implements HostNetworks {
       attached: this.attached,
       dns: this.#dns,
       isMet: (address) => this.#met.has(address) || this.#isReserved(address),
+      isConfined: (address) =>
+        this.#met.get(address)?.isConfined === true && !this.#isReserved(address),
       left: (address) => {
         this.#met.delete(address);
         this.#meshTasks.forget(address);

@@ -16,7 +16,8 @@ import { routeTables } from "../../../core/network/routing-rules.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { changeLinks, changeSettings, readKernel } from "./kernel-tools.ts";
+import { changeSettings } from "./kernel-settings.ts";
+import { changeLinks, readKernel } from "./kernel-tools.ts";
 import { MtuProbes } from "./mtu-probes.ts";
 import { readLinkMtu } from "./namespaces.ts";
 

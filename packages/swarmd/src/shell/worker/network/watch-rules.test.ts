@@ -1,80 +1,77 @@
 import { setImmediate } from "node:timers/promises";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
-import type { MonitorResult } from "./rule-monitor.ts";
-import { pollIntervalMs, quietPollsMin, watchRules } from "./watch-rules.ts";
+import { pollIntervalMs, watchRules } from "./watch-rules.ts";
 
-/** Returns a host whose monitor has just been started. */
-async function watch() {
+/** `rules` is what the checksum covers, and `revision` counts the changes of any rule. */
+function watch(canListen: boolean) {
   const clock = new ManualClock();
-  const events: string[] = [];
+  let announced = Promise.withResolvers<void>();
   const host = {
-    rules: "good",
-    revision: undefined as unknown,
-    endMonitor: (_: MonitorResult): void => undefined,
-    /** Returns what happened during this number of poll intervals. */
-    async pass(count: number): Promise<readonly string[]> {
+    rules: 0,
+    revision: 0,
+    polls: 0,
+    repaired: -1,
+    checked: -1,
+    change(isCovered: boolean): void {
+      host.rules += isCovered ? 1 : 0;
+      host.revision += 1;
+      announced.resolve();
+      announced = Promise.withResolvers();
+    },
+    async pass(count: number): Promise<void> {
       await setImmediate();
       for (let index = 0; index < count; index += 1) {
         clock.advance(pollIntervalMs);
         await setImmediate();
       }
-      return events.splice(0);
     },
   };
   void watchRules({
     clock,
     signal: new AbortController().signal,
+    monitor: {
+      readRevision: () => (canListen ? host.revision : undefined),
+      awaitChange: async (revision) => (revision === host.revision ? announced.promise : undefined),
+    },
     readChecksum: async () => {
-      events.push("poll");
-      return host.rules;
+      host.polls += 1;
+      return String(host.rules);
     },
-    awaitChange: () => {
-      events.push("monitor");
-      return new Promise((resolve) => {
-        host.endMonitor = resolve;
-      });
+    changed: () => {
+      host.repaired = host.rules;
     },
-    changed: () => events.push("changed"),
-    monitored: (revision) => {
-      host.revision = revision;
+    mayHaveChanged: () => {
+      host.checked = host.revision;
     },
   });
-  expect((await host.pass(quietPollsMin.changed + 1)).at(-1)).toBe("monitor");
   return host;
 }
 
-test("stops polling until the kernel announces a change", async () => {
-  const host = await watch();
-  expect(await host.pass(100)).toEqual(["poll"]);
-  host.rules = "flushed";
-  host.endMonitor("changed");
-  expect(await host.pass(1)).toEqual(["poll", "changed", "poll", "changed"]);
+test("reports each change within one interval, and polls at most once in it", async () => {
+  const steps = fc.array(fc.constantFrom("flush", "other", "wait", "wait"), { size: "medium" });
+  const property = fc.property(steps, fc.boolean(), async (sequence, canListen) => {
+    const host = watch(canListen);
+    let intervals = 0;
+    for (const step of sequence) {
+      if (step !== "wait") host.change(step === "flush");
+      await host.pass(step === "wait" ? 1 : 0);
+      if (step !== "wait") continue;
+      intervals += 1;
+      expect(host.repaired).toBe(host.rules);
+      if (canListen) expect(host.checked).toBe(host.revision);
+      expect(host.polls).toBeLessThanOrEqual(intervals + 1);
+    }
+  });
+  await fc.assert(property, { seed: 1 });
 });
 
-test("has a revision only while a monitor listens, and a new one for each monitor", async () => {
-  const host = await watch();
-  expect(host.revision).toBeUndefined();
-  await host.pass(1);
-  const first = host.revision;
-  expect(first).toBeDefined();
-  host.endMonitor("changed");
-  await host.pass(0);
-  expect(host.revision).toBeUndefined();
+test("stops polling until the kernel announces a change, which it then reports at once", async () => {
+  const host = watch(true);
   await host.pass(100);
-  expect([undefined, first]).not.toContain(host.revision);
-});
-
-test("notices a change that was made before the monitor listened", async () => {
-  const host = await watch();
-  host.rules = "flushed";
-  expect(await host.pass(1)).toEqual(["poll", "changed"]);
-});
-
-test("polls where the monitor does not work, and tries it again later", async () => {
-  const host = await watch();
-  await host.pass(1);
-  host.endMonitor("unavailable");
-  const polls = Array(quietPollsMin.unavailable).fill("poll");
-  expect(await host.pass(polls.length - 1)).toEqual([...polls, "monitor"]);
+  expect(host.polls).toBe(3);
+  host.change(true);
+  await host.pass(0);
+  expect(host.repaired).toBe(1);
 });

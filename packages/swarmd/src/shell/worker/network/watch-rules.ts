@@ -2,53 +2,40 @@
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
-import type { Revision } from "../../base/revision-cache.ts";
-import type { MonitorResult } from "./rule-monitor.ts";
+import type { KernelMonitor } from "./kernel-monitor.ts";
 
 /** An engine restart, a firewall reload or a VPN that starts can cut off published ports until the next poll. */
 export const pollIntervalMs: Millis = 2000;
-/** The number of polls that must find no change before the monitor starts, by how the last monitor ended. */
-export const quietPollsMin: Readonly<Record<MonitorResult, number>> = {
-  changed: 3,
-  unavailable: 300,
-};
 
 export interface WatchRulesOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly monitor: Pick<KernelMonitor, "awaitChange" | "readRevision">;
   readonly readChecksum: () => Promise<string>;
-  readonly awaitChange: (signal: AbortSignal) => Promise<MonitorResult>;
+  /** Called when the checksum has changed. */
   readonly changed: () => void;
-  /** Called with a new revision when the monitor takes over from polling, and with undefined when it ends. */
-  readonly monitored: (revision: Revision) => void;
+  /** Called when the checksum has changed, or the kernel has announced a change of any rule. */
+  readonly mayHaveChanged: () => void;
 }
 
 /** Runs until the signal is aborted. */
 export async function watchRules(options: WatchRulesOptions): Promise<void> {
-  const { awaitChange, changed, clock, monitored, readChecksum, signal } = options;
+  const { changed, clock, mayHaveChanged, monitor, readChecksum, signal } = options;
   // Compare with the last two polls, because a second reload can undo a repair before a poll has seen it.
   let [older, last] = ["", ""];
-  let quietPolls = 0;
-  let result: MonitorResult = "changed";
-  let monitor: Promise<MonitorResult> | undefined;
+  let lastRevision = monitor.readRevision();
   while (!signal.aborted) {
+    const revision = monitor.readRevision();
     const checksum = await readChecksum().catch(() => undefined);
     const isQuiet = checksum === last && checksum === older;
-    quietPolls = isQuiet ? quietPolls + 1 : 0;
-    if (checksum !== undefined && !isQuiet) {
+    const hasChanged = checksum !== undefined && !isQuiet;
+    if (hasChanged) {
       [older, last] = [last, checksum];
       changed();
     }
-    if (isQuiet && monitor !== undefined) {
-      // The poll above has covered the time that the monitor took to start.
-      monitored(clock.now());
-      result = await monitor;
-      monitored(undefined);
-      monitor = undefined;
-      quietPolls = 0;
-      continue;
-    }
-    if (quietPolls >= quietPollsMin[result]) monitor = awaitChange(signal);
+    if (hasChanged || revision !== lastRevision) mayHaveChanged();
+    lastRevision = revision;
     await pause(clock, pollIntervalMs, signal);
+    if (isQuiet && revision !== undefined) await monitor.awaitChange(revision, signal);
   }
 }

@@ -1,6 +1,10 @@
 // Tracks the local containers whose DNS queries are redirected to swarmd.
 import type { Clock } from "../../../base/clock.ts";
-import { type ContainerEndpoint, RedirectedContainer } from "./redirected-container.ts";
+import {
+  type ContainerEndpoint,
+  type Joining,
+  RedirectedContainer,
+} from "./redirected-container.ts";
 import { inspectSandbox } from "./sandbox.ts";
 import { SavedState } from "./saved-state.ts";
 
@@ -49,7 +53,7 @@ export class ContainerRedirects {
   }
 
   /** If the namespace already exists, the container's queries are redirected by the time this resolves. */
-  async join(sandbox: string, endpoint: ContainerEndpoint, iface: string): Promise<void> {
+  async join(sandbox: string, endpoint: ContainerEndpoint, joining: Joining): Promise<void> {
     // An engine that was killed never reported that the address's previous owner left.
     this.#remove(({ address }) => address === endpoint.address);
     const known = this.#bySandbox.get(sandbox);
@@ -57,15 +61,17 @@ export class ContainerRedirects {
     container.endpoints = [...container.endpoints, endpoint];
     this.#update();
     if (known !== undefined) return;
-    const isApplied = inspectSandbox(sandbox) === "visible";
+    const isVisible = inspectSandbox(sandbox) === "visible";
     try {
-      if (isApplied) await container.apply();
+      if (isVisible) await container.begin(joining);
     } catch (error) {
       await this.leave(endpoint.endpointId);
       throw error;
     }
     const { completed } = this.#options;
-    container.complete(iface, { isApplied }).then(() => completed(undefined), completed);
+    container
+      .complete(joining, { hasBegun: isVisible })
+      .then(() => completed(undefined), completed);
   }
 
   /** Resolves when the container may join again. */

@@ -1,6 +1,5 @@
 // Forwards queries to the engine's resolver inside the querying container. Only the engine knows that container's
 // upstream servers and the names on node-local networks.
-import { execFile } from "node:child_process";
 import { randomInt } from "node:crypto";
 import type { RemoteInfo, Socket } from "node:dgram";
 import type { Millis } from "../../../../core/lib/time.ts";
@@ -15,7 +14,8 @@ import {
   withId,
   withLength,
 } from "../../../dns/dns-message.ts";
-import { nodeWithin } from "../kernel-tools.ts";
+import { namespacePath } from "../kernel-tools.ts";
+import { connectInside } from "../namespace-sockets.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
 
 /** An engine tries three servers for 4 seconds each. */
@@ -26,20 +26,6 @@ const refreshIntervalMs: Millis = 10_000;
 /** Prevents one container from exhausting the node's limit. */
 const queriesPerContainerMax = 512;
 const tcpExchangesMax = 4;
-
-/** Exchanges one framed message over TCP, between its standard streams and an address. */
-const tcpProgram = `
-setTimeout(() => process.exit(1), ${timeoutMs});
-const socket = require("node:net").connect(${engineResolverPort}, process.argv[1]);
-socket.write(require("node:fs").readFileSync(0));
-let data = Buffer.alloc(0);
-socket.on("close", () => process.exit(1)).on("data", (chunk) => {
-  data = Buffer.concat([data, chunk]);
-  if (data.length < 2 || data.length < 2 + data.readUInt16BE(0)) return;
-  socket.pause();
-  process.stdout.write(data.subarray(2), () => process.exit(0));
-});
-`;
 
 /** How swarmd reaches a container. */
 export interface EngineRoute {
@@ -84,7 +70,7 @@ export class EngineResolvers {
       await route.container.ready;
       const cancel = this.#sendByUdp(forwarded, route, () => resolve(undefined));
       let response = await promise.finally(cancel);
-      // A TCP connection inside a namespace costs a child process, so it is used only where UDP is not enough.
+      // UDP comes first, because its path notices that the engine has restarted.
       if (transport === "tcp" && response && (isTruncated(response) || isFailure(response))) {
         response = await this.#askByTcp(forwarded, route);
       }
@@ -146,12 +132,20 @@ export class EngineResolvers {
   }
 }
 
-function exchangeByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
-  const command = nodeWithin(route.namespace, "-e", tcpProgram, route.address);
-  return new Promise((resolve) => {
-    const child = execFile(...command, { encoding: "buffer" }, (error, response) =>
-      resolve(error === null && response.length >= 2 ? response : undefined),
-    );
-    child.stdin?.on("error", () => undefined).end(withLength(query));
-  });
+async function exchangeByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const destination = { host: route.address, port: engineResolverPort, signal };
+  let data = Buffer.alloc(0);
+  try {
+    const socket = connectInside(namespacePath(route.namespace), destination);
+    socket.write(withLength(query));
+    for await (const chunk of socket as AsyncIterable<Buffer>) {
+      data = Buffer.concat([data, chunk]);
+      // A response has at least its length and an ID.
+      if (data.length >= 4 && data.length >= 2 + data.readUInt16BE(0)) return data.subarray(2);
+    }
+  } catch {
+    // The container has stopped, or does not answer.
+  }
+  return undefined;
 }

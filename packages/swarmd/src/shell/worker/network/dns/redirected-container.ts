@@ -3,8 +3,14 @@ import type { Millis } from "../../../../core/lib/time.ts";
 import type { Clock } from "../../../base/clock.ts";
 import { pause } from "../../../base/pause.ts";
 import { KernelError } from "../kernel-tools.ts";
-import { hasHostInterface } from "../namespaces.ts";
-import { awaitSandboxPath, inspectSandbox, redirectQueries, removeRedirect } from "./sandbox.ts";
+import { hasInterface } from "../namespaces.ts";
+import {
+  awaitSandboxPath,
+  findResolverPorts,
+  inspectSandbox,
+  redirectQueries,
+  removeRedirect,
+} from "./sandbox.ts";
 
 /**
  * Engines before Docker 28 create the namespace after calling the driver, and inotify does not report its mount. They
@@ -26,6 +32,14 @@ export interface ContainerEndpoint {
   /** The node's own address in that network. */
   readonly serverAddress: string;
   readonly hasVersion4: boolean;
+}
+
+/** A container that is joining its first overlay network. */
+export interface Joining {
+  /** Its interface, which is still on the host. */
+  readonly iface: string;
+  /** Whether it is a task's new container, and lacks the privilege to change its rules. */
+  readonly isTrusted: boolean;
 }
 
 export class HiddenSandboxError extends KernelError {
@@ -74,20 +88,29 @@ export class RedirectedContainer {
   }
 
   /**
-   * Writes the rules as soon as the namespace exists, unless `isApplied`, and again once the engine's resolver does. The
-   * engine starts the resolver before it takes `iface` from the host, which is far cheaper to poll than the resolver.
+   * Redirects the queries before the container's process can run. The engine starts its resolver only afterward, so `complete`
+   * must add the way back to it.
    */
-  complete(iface: string, { isApplied }: { readonly isApplied: boolean }): Promise<void> {
+  begin({ isTrusted }: Joining): Promise<boolean> {
+    return this.#enqueueRequired(() => this.#write({ isTrusted, isEarly: true }));
+  }
+
+  /**
+   * Writes the rules as soon as the namespace exists, unless `hasBegun`, and again once the engine's resolver does. The
+   * engine starts the resolver before it takes the interface from the host, which is far cheaper to poll than the resolver.
+   */
+  complete(
+    { iface, isTrusted }: Joining,
+    { hasBegun }: { readonly hasBegun: boolean },
+  ): Promise<void> {
     return this.#enqueueRequired(async () => {
       const { signal } = this.#closing;
       const endAt = this.#clock.now() + startTimeoutMs;
       await this.#awaitSandbox(endAt);
-      let isDue = !isApplied;
-      while (!signal.aborted) {
-        if (isDue && (await this.#write())) return;
-        if (this.#clock.now() > endAt) return;
+      if (!hasBegun && !signal.aborted) await this.#write({ isTrusted, isEarly: true });
+      while (!signal.aborted && this.#clock.now() <= endAt) {
         await pause(this.#clock, resolverPollMs, signal);
-        isDue = !hasHostInterface(iface);
+        if (signal.aborted || (!hasInterface(iface) && (await this.#write({ isTrusted })))) return;
       }
     });
   }
@@ -111,20 +134,23 @@ export class RedirectedContainer {
     }
   }
 
-  async #write(): Promise<boolean> {
-    const isGone = (): boolean => inspectSandbox(this.sandbox) !== "visible";
+  /** A ruleset is trusted only while the container starts, because a privileged one may join its namespace later. */
+  async #write({ isEarly = false, isTrusted = false } = {}): Promise<boolean> {
+    const { sandbox } = this;
+    const isGone = (): boolean => inspectSandbox(sandbox) !== "visible";
     if (isGone()) return true;
     const [primary] = this.endpoints;
     try {
       if (primary !== undefined) {
         const { address: containerAddress, hasVersion4, serverAddress } = primary;
-        return await redirectQueries(
-          this.sandbox,
-          { containerAddress, serverAddress },
-          hasVersion4,
+        const ports = isEarly ? { udp: 0, tcp: 0 } : await findResolverPorts(sandbox);
+        await redirectQueries(
+          { containerAddress, serverAddress, ports },
+          { sandbox, hasVersion4, isTrusted },
         );
+        return ports.udp !== 0 && ports.tcp !== 0;
       }
-      await removeRedirect(this.sandbox);
+      await removeRedirect(sandbox);
     } catch (error) {
       if (!isGone()) throw error;
     }

@@ -19,7 +19,7 @@ import { changeRules } from "../kernel-tools.ts";
 import type { ServedNetwork } from "../name-servers.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
 import { SavedState } from "./saved-state.ts";
-import { releaseQueries, setUpStandby } from "./standby.ts";
+import { setUpStandby } from "./standby.ts";
 
 export interface DnsState {
   readonly map: EndpointMap;
@@ -52,7 +52,6 @@ export class RestartGuard {
   async serve({ address, id, namespace }: ServedNetwork): Promise<void> {
     this.#scripts.delete(id);
     await setUpStandby(namespace, bare(address));
-    await releaseQueries(namespace);
   }
 
   forget(networkId: string): void {

@@ -2,18 +2,21 @@
 
 import { existsSync, type FSWatcher, watch } from "node:fs";
 import { basename, dirname } from "node:path";
-import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Millis } from "../../../../core/lib/time.ts";
 import {
   type DnsRedirect,
   engineResolverAddress,
+  type ResolverPorts,
   redirectScript,
   removeRedirectScript,
 } from "../../../../core/network/dns-redirect-rules.ts";
 import type { Clock } from "../../../base/clock.ts";
 import { waitAtMost } from "../../../base/pause.ts";
-import { notYetStatus, runInside } from "../kernel-tools.ts";
+import { changeSettings } from "../kernel-settings.ts";
+import { changeRules, runInside } from "../kernel-tools.ts";
 import { isNamespace, locateSandbox } from "../namespace-paths.ts";
+
+const routesLoopback = "net.ipv4.conf.all.route_localnet";
 
 /** `hidden`: the engine has created the path, but no namespace is mounted on it as far as swarmd can see. */
 export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
@@ -41,40 +44,44 @@ export async function awaitSandboxPath(
   watcher.close();
 }
 
-/**
- * Finds the ports of the engine's resolver with ss, because reading /proc/net/udp skips lines while other sockets are
- * being closed. Routing of loopback addresses is turned on only after the rules that guard it. Conntrack zones are
- * optional in the kernel, and matter only after a restart of the engine.
- */
-const toProgram = (redirect: DnsRedirect): string => `
-sockets=$(ss -Hlntu src ${engineResolverAddress})
-udp=0 tcp=0
-while read -r protocol _ _ _ address _; do
-  case $protocol in udp) udp=\${address##*:} ;; tcp) tcp=\${address##*:} ;; esac
-done << END
-$sockets
-END
-rules() { printf '%s\\n' "define udp_port = $udp" "define tcp_port = $tcp" ${formatShellLine([redirectScript(redirect)])}; }
-rules | nft -f - 2> /dev/null || rules | grep -v ' ct zone ' | nft -f -
-echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
-[ $udp != 0 ] && [ $tcp != 0 ] || exit ${notYetStatus}
-`;
-
-/**
- * Redirects the container's queries to swarmd. Returns false if the engine's resolver has not started yet, and must
- * then be called again.
- */
-export async function redirectQueries(
-  path: string,
-  redirect: DnsRedirect,
-  hasAddress: boolean,
-): Promise<boolean> {
-  // In a network without IPv4 the container must still answer ARP for its address.
-  const addAddress = `ip address replace ${redirect.containerAddress}/32 dev lo scope host`;
-  return await runInside(path, (hasAddress ? "" : addAddress) + toProgram(redirect), "");
+/** Uses ss, because reading /proc/net/udp skips lines while other sockets are being closed. */
+export async function findResolverPorts(sandbox: string): Promise<ResolverPorts> {
+  const script = `sockets=$(ss -Hlntu src ${engineResolverAddress}); set -f; echo $sockets >&2`;
+  const listing = await runInside(sandbox, script);
+  const find = (protocol: string): number =>
+    Number(new RegExp(`\\b${protocol} \\w+ \\d+ \\d+ \\S+:(\\d+)`).exec(listing)?.[1] ?? 0);
+  return { udp: find("udp"), tcp: find("tcp") };
 }
 
-export async function removeRedirect(path: string): Promise<void> {
-  const script = "echo 0 > /proc/sys/net/ipv4/conf/all/route_localnet; nft -f -";
-  await runInside(path, script, removeRedirectScript);
+export interface RedirectOptions {
+  readonly sandbox: string;
+  readonly hasVersion4: boolean;
+  /** As in `changeRules`. */
+  readonly isTrusted: boolean;
+}
+
+/** Redirects the container's queries to swarmd. */
+export async function redirectQueries(
+  redirect: DnsRedirect,
+  options: RedirectOptions,
+): Promise<void> {
+  const { hasVersion4, sandbox } = options;
+  // In a network without IPv4 the container must still answer ARP for its address.
+  if (!hasVersion4)
+    await runInside(
+      sandbox,
+      `ip address replace ${redirect.containerAddress}/32 dev lo scope host`,
+    );
+  const script = redirectScript(redirect);
+  // Conntrack zones are optional in the kernel, and matter only after a restart of the engine.
+  await changeRules(script, options).catch(() =>
+    changeRules(script.replace(/^.* ct zone .*\n/gm, ""), options),
+  );
+  // The rules guard this setting, so they come first.
+  await changeSettings([`${routesLoopback}=1`], { sandbox });
+}
+
+export async function removeRedirect(sandbox: string): Promise<void> {
+  await changeSettings([`${routesLoopback}=0`], { sandbox });
+  await changeRules(removeRedirectScript, { sandbox });
 }

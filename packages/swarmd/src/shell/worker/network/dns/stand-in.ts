@@ -14,9 +14,9 @@ import { Names } from "../../../../core/network/names.ts";
 import type { Clock } from "../../../base/clock.ts";
 import { sendDatagram } from "../../../base/send-datagram.ts";
 import { readQuery, writeAnswer } from "../../../dns/dns-message.ts";
-import { changeRules } from "../kernel-tools.ts";
+import { changeRules, namespacePath } from "../kernel-tools.ts";
 import type { ServedNetwork } from "../name-servers.ts";
-import { bindInside } from "./bind-inside.ts";
+import { bindInside } from "../namespace-sockets.ts";
 import { ContainerRedirects } from "./container-redirects.ts";
 import { RestartGuard } from "./restart-guard.ts";
 import { SavedState } from "./saved-state.ts";
@@ -81,8 +81,7 @@ export async function runStandIn(clock: Clock): Promise<void> {
 }
 
 async function serve({ address, namespace }: ServedNetwork, answer: Answer): Promise<void> {
-  const { tcp, udp } = await bindInside(namespace, bare(address), standInPort);
-  tcp.close();
+  const udp = bindInside(namespacePath(namespace), bare(address), standInPort);
   udp.on("message", (message, from) => {
     const response = answer(message, from.address);
     if (response !== undefined) sendDatagram(udp, response, from.port, from.address);

@@ -8,37 +8,22 @@ import {
   standbyScript,
 } from "../../../../core/network/dns-standby-rules.ts";
 import { bridgeInterface } from "../../../../core/network/kernel-network.ts";
-import {
-  changeLinks,
-  changeRules,
-  namespacesDirectory,
-  readKernel,
-  runInside,
-} from "../kernel-tools.ts";
-import { listOurs, type ShownAddresses } from "../namespaces.ts";
+import { openInNamespace } from "../../../base/native/bindings.ts";
+import { changeSettings } from "../kernel-settings.ts";
+import { changeLinks, changeRules, namespacePath, readKernel } from "../kernel-tools.ts";
+import { hasInterface, listOurs, type ShownAddresses } from "../namespaces.ts";
 
 /**
- * Queries return to their containers with the node's own source address, which Linux forwards only with `accept_local`.
+ * Sets up the rules, and delivers the queries that were held while no server was listening. Idempotent. `address` is the
+ * node's own address in the network.
  */
-const setUpProgram = `
-add=
-[ -e /proc/sys/net/ipv4/conf/${holdInterface} ] || add="${addHoldInterfaces}"
-echo 1 > /proc/sys/net/ipv4/conf/${bridgeInterface}/accept_local
-ip -batch - << END
-$add
-${holdInterfaceLines.join("\n")}
-END
-exec nft -f -
-`;
-
-/** Idempotent. `address` is the node's own address in the network. */
 export async function setUpStandby(namespace: string, address: string): Promise<void> {
-  await runInside(`${namespacesDirectory}/${namespace}`, setUpProgram, standbyScript(address));
-}
-
-/** Delivers the queries that were held while no server was listening. */
-export async function releaseQueries(namespace: string): Promise<void> {
-  await changeLinks(releaseLines, { namespace });
+  // Queries return to their containers with the node's own source address, which Linux forwards only with this setting.
+  await changeSettings([`net.ipv4.conf.${bridgeInterface}.accept_local=1`], { namespace });
+  const exists = openInNamespace(namespacePath(namespace), () => hasInterface(holdInterface));
+  await changeLinks([...(exists ? [] : [addHoldInterfaces]), ...holdInterfaceLines], { namespace });
+  await changeRules(standbyScript(address), { namespace });
+  if (exists) await changeLinks(releaseLines, { namespace });
 }
 
 /** Sets up the standby rules on behalf of a running swarmd of an earlier release. Returns the number of networks. */

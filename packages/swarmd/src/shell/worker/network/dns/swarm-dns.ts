@@ -14,7 +14,7 @@ import type { ProblemReports } from "../problem-reports.ts";
 import { ContainerRedirects } from "./container-redirects.ts";
 import { DnsProblems } from "./dns-problems.ts";
 import { EngineResolvers } from "./engine-resolvers.ts";
-import type { ContainerEndpoint } from "./redirected-container.ts";
+import type { ContainerEndpoint, Joining } from "./redirected-container.ts";
 import { Responder } from "./responder.ts";
 import { RestartGuard } from "./restart-guard.ts";
 import { dismissStandIn } from "./stand-in.ts";
@@ -172,8 +172,8 @@ export class SwarmDns {
     this.#profiles.delete(taskId);
   }
 
-  async join(sandbox: string, endpoint: ContainerEndpoint, iface: string): Promise<void> {
-    if (this.canRedirect) await this.#containers.join(sandbox, endpoint, iface);
+  async join(sandbox: string, endpoint: ContainerEndpoint, joining: Joining): Promise<void> {
+    if (this.canRedirect) await this.#containers.join(sandbox, endpoint, joining);
     // The container's process must not run before the server listens. The caller of `serve` reports a failure.
     await this.#starting.get(endpoint.networkId)?.catch(() => undefined);
   }

@@ -238,7 +238,7 @@ export class NodeGateway {
     const sandbox = this.#sandboxOf(entry.task);
     if (sandbox === undefined || isEqual(entry.disconnected, { sandbox, script })) return;
     if (inspectSandbox(sandbox) !== "visible") return;
-    await runInside(sandbox, script, "");
+    await runInside(sandbox, script);
     entry.disconnected = { sandbox, script };
   }
 
@@ -254,7 +254,7 @@ export class NodeGateway {
     const entry = this.#tasks.get(task.id);
     if (entry === undefined || entry.hasRules || sandbox === undefined) return;
     entry.hasRules = true;
-    await runInside(sandbox, toClientScript(task.spec.container), "").catch((error: unknown) =>
+    await runInside(sandbox, toClientScript(task.spec.container)).catch((error: unknown) =>
       log.warn("cannot limit the gateway's clients", { reason: String(error) }),
     );
   }

@@ -3,9 +3,11 @@ import type { Clock } from "../../../base/clock.ts";
 import { silentLogger as log } from "../../../base/log.ts";
 import { HostEncryption } from "../host-encryption.ts";
 import { KernelNetworks, type WantedNetworks } from "../kernel-networks.ts";
+import { changeSettings } from "../kernel-settings.ts";
 import { ProblemReports } from "../problem-reports.ts";
 import { PublishedPorts } from "../published-ports.ts";
 import { pollIntervalMs } from "../watch-rules.ts";
+import * as fake from "./fake-settings.ts";
 
 export interface Round {
   /** Whether the desired state was reported as applied, which lets draining tasks stop. */
@@ -16,7 +18,9 @@ export interface Round {
   readonly problems: readonly string[];
 }
 
-if (process.env["PATH"] !== `${process.env["HOME"]}/bin` || process.send === undefined) {
+const isFaked =
+  process.env["PATH"] === `${process.env["HOME"]}/bin` && changeSettings === fake.changeSettings;
+if (!isFaked || process.send === undefined) {
   throw new Error("this program must be started by FakeHost, or it would run the real tools");
 }
 

@@ -51,7 +51,10 @@ export class FakeHost {
     }
     this.behave({});
     this.#process = fork(new URL("fake-host-process.ts", import.meta.url), {
-      execArgv: ["--conditions=@swarmkit/source"],
+      execArgv: [
+        "--conditions=@swarmkit/source",
+        `--import=${new URL("fake-host-hooks.ts", import.meta.url)}`,
+      ],
       env: { PATH: bin, HOME: path },
       serialization: "advanced",
     });
