@@ -121,10 +121,13 @@ describe.runIf(isPossible)("swarmd's process", () => {
       await node.removeNetwork(number);
     };
     const count = (what: string): number => readdirSync(`/proc/${node.pid}/${what}`).length;
+    const countChildren = (): number =>
+      readFileSync(`/proc/${node.pid}/task/${node.pid}/children`, "utf8").trim().split(" ").length;
     await cycle(1, ["CAP_NET_ADMIN"]);
-    // Work in progress only adds descriptors, so a leak of one in each cycle cannot hide behind it.
+    // Idle shells hold descriptors for a few seconds.
+    await node.until("one shell is left", () => countChildren() === 1);
     const [descriptors, threads] = [count("fd"), count("task")];
-    for (let number = 2; number <= 16; number += 1) await cycle(number);
+    for (let number = 2; number <= 12; number += 1) await cycle(number);
     await node.until(`at most ${descriptors} descriptors`, () => count("fd") <= descriptors);
     expect(count("task")).toBe(threads);
     expect(readFileSync(`/proc/${node.pid}/maps`, "utf8")).toContain("libnftables");

@@ -67,16 +67,17 @@ async function announce(
     const info = await engine.findContainer(container, signal).catch(() => undefined);
     if (info?.State.Running) {
       sent += 1;
-      const input = `${addresses.join("\n")}\n`;
-      await runInside(info.NetworkSettings.SandboxKey, program, input).catch((error: unknown) => {
-        if (hasWarned || signal.aborted) return;
-        hasWarned = true;
-        const fields = { container, error: messageOf(error) };
-        log.warn(
-          "cannot announce a task's address to the LAN; run swarmd as root, with iproute2 and util-linux",
-          fields,
-        );
-      });
+      await runInside(info.NetworkSettings.SandboxKey, program, addresses).catch(
+        (error: unknown) => {
+          if (hasWarned || signal.aborted) return;
+          hasWarned = true;
+          const fields = { container, error: messageOf(error) };
+          log.warn(
+            "cannot announce a task's address to the LAN; run swarmd as root, with iproute2 and util-linux",
+            fields,
+          );
+        },
+      );
     }
     await pause(clock, sent < burstCount ? burstIntervalMs : refreshIntervalMs, signal);
   }

@@ -24,7 +24,7 @@ import {
   changeIpv6Rules,
   changeLinks,
   readFirewallChain,
-  readHostRulesChecksum,
+  readHostRules,
   readKernel,
 } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
@@ -85,7 +85,7 @@ export class HostRules {
         readRevision: () => this.#readRevision(),
         awaitChange: (revision) => this.#monitor.awaitChange(revision, signal),
       },
-      readChecksum: readHostRulesChecksum,
+      read: readHostRules,
       changed,
       mayHaveChanged: () => this.checkFirewall(),
     });

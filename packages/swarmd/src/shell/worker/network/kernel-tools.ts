@@ -1,7 +1,7 @@
 // Runs the programs that configure kernel networking: iproute2 and nftables in batches, iptables, conntrack and wg.
 import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { isIpv6 } from "@swarmkit/spec/addresses";
-import type { Millis } from "../../../core/lib/time.ts";
 import {
   type FlowProtocol,
   movableFlows,
@@ -12,9 +12,7 @@ import { locateSandbox } from "./namespace-paths.ts";
 import { tryLibrary } from "./rule-library.ts";
 import { ToolShell } from "./tool-shell.ts";
 
-const toolTimeoutMs: Millis = 30_000;
-/** Maximum size of a tool's output. A network can have thousands of neighbors. */
-const outputBytesMax = 64 * 1024 * 1024;
+const daemonStartMsMax = 30_000;
 /** Exit statuses from here up mean that the program was killed by a signal and may have done only part of its work. */
 const signalStatusMin = 128;
 /** The directory in which iproute2 keeps named namespaces. */
@@ -36,6 +34,7 @@ export interface NamespaceOption {
 }
 
 interface BatchOptions extends Pick<NamespaceOption, "namespace"> {
+  /** Ignores the commands that fail. */
   readonly isForced?: boolean;
 }
 
@@ -49,19 +48,19 @@ export function pathOf({ namespace, sandbox }: NamespaceOption): string | undefi
   return namespace === undefined ? undefined : namespacePath(namespace);
 }
 
-/** Runs commands with `ip -batch`. With `isForced`, failing commands are ignored. */
+/** Runs commands with `ip -batch`. */
 export async function changeLinks(
   lines: readonly string[],
   { namespace, isForced = false }: BatchOptions = {},
 ): Promise<void> {
   if (lines.length === 0) return;
   const force = isForced ? ["-force"] : [];
-  await change("ip", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
+  await run("ip", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
 }
 
 /** Runs commands with `ip -6 -force -batch`, because the text of a routing rule does not select its IP version. */
 export async function changeIpv6Rules(lines: readonly string[]): Promise<void> {
-  await change("ip", ["-6", "-force", "-batch", "-"], lines, true);
+  await run("ip", ["-6", "-force", "-batch", "-"], lines, true);
 }
 
 /** Runs commands with `bridge -batch`. */
@@ -71,7 +70,7 @@ export async function changeBridge(
 ): Promise<void> {
   if (lines.length === 0) return;
   const force = isForced ? ["-force"] : [];
-  await change("bridge", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
+  await run("bridge", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
 }
 
 /**
@@ -86,22 +85,26 @@ export async function changeRules(
   const { isTrusted = target.namespace !== undefined } = target;
   const path = pathOf(target);
   if (isTrusted && path !== undefined && (await tryLibrary(script, path))) return;
-  await change(...within(target, "nft", ["-f", "-"]), [script]);
+  await run(...within(target, "nft", ["-f", "-"]), [script]);
 }
 
-/** Runs a shell script in a container's network namespace, and returns the first line of its standard error. */
-export async function runInside(sandbox: string, script: string, input = ""): Promise<string> {
-  const { complaint, status } = await shell.run(
-    ...within({ sandbox }, "sh", ["-ec", script]),
-    input,
-  );
-  if (status === 0) return complaint;
-  throw new KernelError(complaint || `exit status ${status}`);
+/** Runs a shell script in a container's network namespace, and returns its output. */
+export async function runInside(
+  sandbox: string,
+  script: string,
+  input: readonly string[] = [],
+): Promise<string> {
+  return await run(...within({ sandbox }, "sh", ["-ec", script]), input);
+}
+
+/** Returns the output of `ss` for the listening TCP and UDP sockets on an address. */
+export async function readListeners(address: string, target: NamespaceOption): Promise<string> {
+  return await run(...within(target, "ss", ["-Hlntu", "src", address]));
 }
 
 /** Whether the host has an nftables table, such as `ip filter`. */
 export async function hasTable(table: string): Promise<boolean> {
-  return (await run("nft", ["list", "tables"], [])).split("\n").includes(`table ${table}`);
+  return (await run("nft", ["list", "tables"])).split("\n").includes(`table ${table}`);
 }
 
 /** Returns the parsed output of `ip -json` or `bridge -json`. */
@@ -110,14 +113,14 @@ export async function readKernel<Shown>(
   words: readonly string[],
   { namespace }: Pick<NamespaceOption, "namespace"> = {},
 ): Promise<readonly Shown[]> {
-  const text = await run(tool, [...inNamespace(namespace), "-json", ...words], []);
+  const text = await run(tool, [...inNamespace(namespace), "-json", ...words]);
   return text.trim() === "" ? [] : (JSON.parse(text) as readonly Shown[]);
 }
 
 /** Deletes the conntrack entries for a released address. Succeeds if there are none. */
 export async function forgetConnections(address: string, target: NamespaceOption): Promise<void> {
   const words = ["-D", "-f", familyOf(address), "--reply-src", address];
-  await change(...within(target, "conntrack", words), [], true);
+  await run(...within(target, "conntrack", words), [], true);
 }
 
 /** The output of `conntrack -L` for movable flows; empty on a host without that program. */
@@ -139,7 +142,7 @@ export async function forgetFlows(
 ): Promise<void> {
   const flows = [...movableFlows[protocol], "--orig-dst", address, "--orig-port-dst", String(port)];
   const words = ["-D", "-f", familyOf(address), ...flows, "--reply-src", backend];
-  await change(...within(target, "conntrack", words), [], true);
+  await run(...within(target, "conntrack", words), [], true);
 }
 
 /** Deletes unmarked flows only. In the ingress namespace, flows that preserve their source IP have a mark. */
@@ -148,7 +151,7 @@ export async function forgetMasqueradedUdpFlows(
   target: NamespaceOption,
 ): Promise<void> {
   const words = ["-D", "-p", "udp", "--reply-src", backend, "--mark", "0"];
-  await change(...within(target, "conntrack", words), [], true);
+  await run(...within(target, "conntrack", words), [], true);
 }
 
 /** The lines of `iptables -S`; empty when the chain or the program does not exist. */
@@ -161,20 +164,17 @@ export async function readFirewallChain(chain: string): Promise<readonly string[
 export async function readEngineRules(): Promise<string> {
   const script =
     "nft list tables; command -v iptables || exit 0; iptables -w -S FORWARD; iptables -w -t nat -S";
-  return await run("sh", ["-ec", script], []);
+  return await run("sh", ["-ec", script]);
 }
 
 /** Runs one iptables transaction. */
 export async function changeFirewall(lines: readonly string[]): Promise<void> {
-  if (lines.length > 0) await change("iptables-restore", ["-w", "--noflush"], lines);
+  if (lines.length > 0) await run("iptables-restore", ["-w", "--noflush"], lines);
 }
 
-/** Changes whenever the host's FORWARD chain or its routing rules do. Cheap enough to poll. */
-export async function readHostRulesChecksum(): Promise<string> {
-  // The shell reports only the first line of standard error.
-  const script =
-    "{ iptables -w -S FORWARD; ip rule show; ip -6 rule show; } 2> /dev/null | cksum >&2";
-  return (await shell.run("sh", ["-c", script], "")).complaint;
+/** Lists the host's FORWARD chain and its routing rules. Cheap enough to poll. */
+export async function readHostRules(): Promise<string> {
+  return await run("sh", ["-c", "iptables -w -S FORWARD; ip rule show; ip -6 rule show; :"]);
 }
 
 /** Returns the checksum of a shell script's output, or undefined if one of its commands fails. */
@@ -184,24 +184,23 @@ export async function readChecksum(script: string): Promise<string | undefined> 
   // nft lists a table last when a repair has replaced it, so each line gets the name of its table as a key for sorting.
   const withTables = "/^table /h; /^}/{x; s/.*//; x; d;}; G; s/(.*)\\n(.*)/\\2|\\1/";
   const normalize = `LC_ALL=C sed -E '${withoutTimers}; ${withTables}' | LC_ALL=C sort -s -t '|' -k 1,1`;
-  // The shell reports only the first line of standard error, and a failure is written before the checksum.
-  const program = `{ sh -e 2> /dev/null || echo failed >&2; } | ${normalize} | cksum >&2`;
+  const program = `{ sh -e 2> /dev/null || echo failed >&2; } | ${normalize} | cksum`;
   const ended = await shell.run("sh", ["-c", program], `${script}\n`).catch(() => undefined);
-  return ended?.complaint.match(/^\d+ \d+$/)?.[0];
+  return ended?.status === 0 && ended.complaint === "" ? ended.output.trim() : undefined;
 }
 
 /** Tries to load the module; the caller checks the result. Leaves a rule in the namespace, which must be a temporary one. */
 export async function loadBridgeNetfilter(target: { readonly namespace: string }): Promise<void> {
-  await change("modprobe", ["br_netfilter"], [], true);
+  await run("modprobe", ["br_netfilter"], [], true);
   // A container has no modprobe. For this match the kernel loads the module itself, with the host's modprobe.
   const rule = ["-w", "-A", "FORWARD", "-m", "physdev", "--physdev-is-bridged"];
-  await change(...within(target, "iptables", rule), [], true);
+  await run(...within(target, "iptables", rule), [], true);
 }
 
 /** Configures a WireGuard interface. The settings contain keys, so they never appear on a command line or on disk. */
 export async function changeTunnel(iface: string, settings: string): Promise<void> {
-  // `wg` opens a file and cannot open the stdin that Node provides, so use a pipe. /dev/stdin may not exist.
-  await run("sh", ["-c", 'cat | wg syncconf "$0" /proc/self/fd/0', iface], [settings]);
+  // /dev/stdin may not exist.
+  await run("wg", ["syncconf", iface, "/proc/self/fd/0"], [settings]);
 }
 
 /** Returns a WireGuard interface's private key, or undefined if the interface or key is missing. */
@@ -217,11 +216,12 @@ export async function readHandshakes(iface: string): Promise<string> {
 
 /** Starts userspace WireGuard, which keeps running until its interface is deleted. */
 export async function startTunnelProgram(iface: string): Promise<void> {
-  await run("wireguard-go", [iface], []);
+  // A daemon must not be in the process group of a shell, which is killed when a later tool hangs.
+  await promisify(execFile)("wireguard-go", [iface], { timeout: daemonStartMsMax });
   // The program has daemonized and needs a moment to start listening.
   const answering =
     'for _ in $(seq 100); do wg show "$0" > /dev/null 2>&1 && exit; sleep 0.05; done; exit 1';
-  await run("sh", ["-c", answering, iface], []);
+  await run("sh", ["-c", answering, iface]);
 }
 
 /** Only sysfs has this setting. It is an optimization, so a host that cannot mount sysfs goes without it. */
@@ -236,7 +236,7 @@ export async function setGroTimeout(
 
 /** Returns the output of `ip xfrm state list`. */
 export async function readStatesOfIpsec(): Promise<string> {
-  return await run("ip", ["xfrm", "state", "list", "nokeys"], []);
+  return await run("ip", ["xfrm", "state", "list", "nokeys"]);
 }
 
 function familyOf(address: string): string {
@@ -258,37 +258,19 @@ function within(
   return ["nsenter", [`--net=${path}`, "--", program, ...words]];
 }
 
-/** Runs a tool through the persistent shell, for the frequent changes that endpoints cause. */
-async function change(
+/** Returns the tool's output. `mayFail` also tolerates a tool that is not installed. */
+async function run(
   program: string,
   words: readonly string[],
-  input: readonly string[],
-  mayFail = false,
-): Promise<void> {
-  const lines = input.map((line) => `${line}\n`).join("");
-  const { complaint, status } = await shell.run(program, words, lines).catch((cause: unknown) => {
-    throw new KernelError(`${program}: ${messageOf(cause)}`, { cause });
-  });
-  if (status === 0 || (mayFail && status < signalStatusMin)) return;
-  throw new KernelError(`${program}: ${complaint || `exit status ${status}`}`);
-}
-
-function run(
-  program: string,
-  words: readonly string[],
-  input: readonly string[],
+  input: readonly string[] = [],
   mayFail = false,
 ): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const options = { timeout: toolTimeoutMs, maxBuffer: outputBytesMax };
-    const child = execFile(program, words, options, (error, output, complaint) => {
-      const isTolerated = mayFail && (typeof error?.code === "number" || error?.code === "ENOENT");
-      if (error === null || isTolerated) return resolve(output);
-      const reason = complaint.trim().split("\n")[0] || error.message;
-      reject(new KernelError(`${program}: ${reason}`, { cause: error }));
+  const lines = input.map((line) => `${line}\n`).join("");
+  const { complaint, output, status } = await shell
+    .run(program, words, lines)
+    .catch((cause: unknown) => {
+      throw new KernelError(`${program}: ${messageOf(cause)}`, { cause });
     });
-    // A tool that exits before reading all of its input reports its own error.
-    child.stdin?.on("error", () => undefined);
-    child.stdin?.end(input.map((line) => `${line}\n`).join(""));
-  });
+  if (status === 0 || (mayFail && status < signalStatusMin)) return output;
+  throw new KernelError(`${program}: ${complaint || `exit status ${status}`}`);
 }

@@ -215,12 +215,12 @@ async function removeLeftoverTunnel(iface: string): Promise<boolean> {
   await runInside(homeNamespacePath(), `ip netns attach ${name} $$ || :`);
   // Another swarmd in its own network namespace uses the same interface names.
   const script = `
-owner=$(ip -oneline link show ${iface} type vxlan 2> /dev/null | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
+owner=$(ip -oneline link show ${iface} type vxlan | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
 [ "${namespacesDirectory}/$owner" -ef ${namespacePath(name)} ] || exit 0
 ip link del ${iface}
-echo deleted >&2`;
+echo deleted`;
   try {
-    for (const path of paths) if ((await runInside(path, script)) === "deleted") return true;
+    for (const path of paths) if ((await runInside(path, script)) !== "") return true;
     return false;
   } finally {
     await removeNamespace(name);

@@ -1,4 +1,8 @@
 import { execFileSync } from "node:child_process";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ToolShell } from "./tool-shell.ts";
 
@@ -6,18 +10,28 @@ const shell = new ToolShell();
 const run = (script: string, input = ""): Promise<unknown> =>
   shell.run("sh", ["-c", script], input);
 
-test("reports a program's exit status and the first line of its stderr", async () => {
-  expect(await run("echo unheard")).toEqual({ status: 0, complaint: "" });
+test("reports a program's exit status, its output and the first line of its stderr", async () => {
+  expect(await run("printf 'one\\n\\ntwo'")).toEqual({
+    status: 0,
+    output: "one\n\ntwo",
+    complaint: "",
+  });
   const complaining = 'echo it\\\'s "$0" >&2; echo more >&2; exit 3';
-  expect(await run(complaining)).toEqual({ status: 3, complaint: "it's sh" });
+  expect(await run(complaining)).toEqual({ status: 3, output: "", complaint: "it's sh" });
   expect(await shell.run("no-such-program", [], "")).toMatchObject({ status: 127 });
 });
 
-test("a program gets its input unchanged, however long", async () => {
-  const input = "$HOME `id` \\ 'quoted'\n".repeat(20_000);
-  const ended = await run('read -r first; echo "$first" $(wc -c) >&2', input);
-  const rest = input.length - input.length / 20_000;
-  expect(ended).toEqual({ status: 0, complaint: `$HOME \`id\` \\ 'quoted' ${rest}` });
+test("concurrent programs get their input and return their output unchanged, however long", async () => {
+  const text = fc.string({ unit: fc.constantFrom(..."$`\\'\"%\n é😀a") });
+  const input = fc.tuple(text, fc.constantFrom(1, 20_000)).map(([it, count]) => it.repeat(count));
+  const property = fc.asyncProperty(
+    fc.array(input, { maxLength: 20, size: "max" }),
+    async (inputs) => {
+      const ended = await Promise.all(inputs.map((it) => shell.run("cat", [], it)));
+      expect(ended.filter(({ output }, index) => output !== inputs[index])).toHaveLength(0);
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: 3 });
 });
 
 test("a program does not inherit the writer of its input, which it would leave as a zombie", async () => {
@@ -27,17 +41,21 @@ test("a program does not inherit the writer of its input, which it would leave a
       if [ "$parent" = $$ ]; then echo "$name" >&2; fi
     done`;
   // More than a pipe holds, so the writer is still running.
-  expect(await run(listChildren, "line\n".repeat(100_000))).toEqual({ status: 0, complaint: "" });
+  expect(await run(listChildren, "line\n".repeat(100_000))).toMatchObject({
+    status: 0,
+    complaint: "",
+  });
 });
 
-test("programs run concurrently, and a dead shell is replaced", async () => {
-  const slow = run("sleep 100");
-  expect(await run("exit 1")).toMatchObject({ status: 1 });
-  const lost = expect(slow).rejects.toThrow("timed out");
-  // The shell, and whatever it runs, are a group of processes of their own.
-  await expect(run("kill -9 0")).rejects.toThrow("timed out");
-  await lost;
-  expect(await run("exit 2")).toMatchObject({ status: 2 });
+test("a program that hangs or loses its shell affects no other", async () => {
+  using file = mkdtempDisposableSync(join(tmpdir(), "tool-shell-"));
+  const pipe = join(file.path, "pipe");
+  await shell.run("mkfifo", [pipe]);
+  const slow = shell.run("cat", [pipe]);
+  // A shell and its program are a process group of their own.
+  await expect(run("kill -9 0")).rejects.toThrow("killed");
+  expect(await run(`echo late > ${pipe}; exit 2`)).toMatchObject({ status: 2 });
+  expect(await slow).toMatchObject({ output: "late\n" });
 });
 
 test("rejects while the process has no free descriptor, and recovers", () => {

@@ -1,99 +1,99 @@
-// Spawns programs from a small, persistent shell. Forking swarmd itself would block it for longer than most tools take
-// to run.
+// Runs programs from small, persistent shells. Forking swarmd itself would block it for longer than most tools take to run.
 import { type ChildProcess, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
-import { createInterface } from "node:readline";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Millis } from "../../../core/lib/time.ts";
+import { Semaphore } from "../../base/semaphore.ts";
 import { signalGroup } from "../../base/signal-group.ts";
 
 const timeoutMs: Millis = 30_000;
-/** Maximum length of an error message. It is below PIPE_BUF, so that results of concurrent tools do not interleave. */
-const complaintCharactersMax = 500;
+/** Each runs one program at a time. Several can be waiting for the lock of the legacy iptables. */
+const shellsMax = 16;
+/** At this interval, all idle shells but one exit. */
+const retireMs: Millis = 5000;
+/** A network can have thousands of neighbors. */
+const outputCharactersMax = 64 * 1024 * 1024;
+/** Ends each result. */
+const terminator = randomUUID();
 
 export interface Ended {
   readonly status: number;
+  readonly output: string;
   /** The first line of stderr, or an empty string. */
   readonly complaint: string;
 }
 
-interface Waiting {
-  readonly resolve: (ended: Ended) => void;
-  readonly reject: (error: Error) => void;
-}
-
 export class ToolShell {
-  #shell: ChildProcess | undefined;
-  readonly #waiting = new Map<string, Waiting>();
-  #count = 0;
+  readonly #running = new Semaphore(shellsMax);
+  readonly #idle: ChildProcess[] = [];
+  #retiring: NodeJS.Timeout | undefined;
 
-  /** Runs a program and discards its stdout. Rejects if the outcome is unknown. */
-  run(program: string, words: readonly string[], input: string): Promise<Ended> {
-    this.#count += 1;
-    const id = String(this.#count);
-    const { promise, resolve, reject } = Promise.withResolvers<Ended>();
-    // The shell remembers finished jobs until `wait` is called.
-    const tidying = this.#waiting.size === 0 ? "wait\n" : "";
-    this.#waiting.set(id, { resolve, reject });
-    const late = AbortSignal.timeout(timeoutMs);
-    late.addEventListener("abort", () => this.#waiting.has(id) && this.#end());
-    this.#shell ??= this.#start();
-    this.#shell.stdin?.write(tidying + toScript(id, [program, ...words], input));
-    this.#keepAlive();
-    return promise;
+  /** Rejects if the outcome is unknown. */
+  run(program: string, words: readonly string[], input = ""): Promise<Ended> {
+    return this.#running.run(async () => {
+      const shell = this.#idle.pop() ?? this.#start();
+      const ended = await exchange(shell, toScript([program, ...words], input));
+      if (this.#idle.push(shell) > 1)
+        this.#retiring ??= setTimeout(() => this.#retire(), retireMs).unref();
+      return ended;
+    });
   }
 
+  #retire(): void {
+    this.#retiring = undefined;
+    for (const shell of this.#idle.splice(1)) shell.stdin?.end();
+  }
+
+  /** The shell exits when its stdin closes, and therefore when swarmd exits. */
   #start(): ChildProcess {
-    // The shell exits when its stdin closes, and therefore when swarmd exits.
     const shell = spawn("sh", [], { stdio: ["pipe", "pipe", "ignore"], detached: true });
-    shell.once("error", (error) => this.#forget(shell, error));
-    shell.once("close", () => this.#forget(shell, new Error("timed out")));
-    // Without free descriptors there are no pipes, and the error event follows.
-    if (shell.pid === undefined) return shell;
-    shell.stdin.on("error", () => undefined);
-    createInterface({ input: shell.stdout }).on("line", (line) => this.#take(line));
+    shell.once("exit", () => {
+      if (this.#idle.includes(shell)) this.#idle.splice(this.#idle.indexOf(shell), 1);
+    });
+    // Without free descriptors there are no pipes, and an error event follows.
+    shell.stdin?.on("error", () => undefined).write("exec 3>&1\n");
+    shell.stdout?.setEncoding("utf8");
+    // The timeout keeps the event loop alive while a program is running.
+    for (const handle of [shell, shell.stdin, shell.stdout])
+      (handle as Socket | undefined)?.unref();
     return shell;
   }
+}
 
-  #take(line: string): void {
-    const [, id = "", status, complaint = ""] = /^(\d+) (\d+) (.*)$/.exec(line) ?? [];
-    this.#waiting.get(id)?.resolve({ status: Number(status), complaint });
-    this.#waiting.delete(id);
-    this.#keepAlive();
-  }
-
-  /** Keeps the event loop alive only while a program is running. */
-  #keepAlive(): void {
-    const shell = this.#shell;
-    const pipes = [shell?.stdin, shell?.stdout] as readonly (Socket | undefined)[];
-    for (const handle of [shell, ...pipes]) {
-      if (this.#waiting.size > 0) handle?.ref();
-      else handle?.unref();
-    }
-  }
-
-  /** Kills the shell and all of its programs, because a hung tool would never exit. */
-  #end(): void {
-    signalGroup(this.#shell?.pid, "SIGKILL");
-  }
-
-  #forget(shell: ChildProcess, error: Error): void {
-    if (shell !== this.#shell) return;
-    this.#shell = undefined;
-    for (const { reject } of this.#waiting.values()) reject(error);
-    this.#waiting.clear();
-  }
+async function exchange(shell: ChildProcess, script: string): Promise<Ended> {
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  // Kills the program too, because a hung one would never exit.
+  const kill = (): void => void signalGroup(shell.pid, "SIGKILL");
+  const lost = (): void => reject(new Error("timed out or was killed"));
+  let [text, tail] = ["", ""];
+  const take = (chunk: string): void => {
+    text += chunk;
+    tail = (tail + chunk).slice(-terminator.length);
+    if (tail === terminator) resolve();
+    else if (text.length > outputCharactersMax) kill();
+  };
+  const timer = setTimeout(kill, timeoutMs);
+  shell.on("error", reject).on("exit", lost).stdout?.on("data", take);
+  shell.stdin?.write(script);
+  await promise.finally(() => {
+    clearTimeout(timer);
+    shell.off("error", reject).off("exit", lost).stdout?.off("data", take);
+  });
+  const end = text.lastIndexOf("\n");
+  const [status, ...complaint] = text.slice(end + 1, -terminator.length).split(" ");
+  return { status: Number(status), output: text.slice(0, end), complaint: complaint.join(" ") };
 }
 
 /**
- * The program runs in the background, so that the shell can accept further commands. The input is not a here-document,
- * because dash never waits for the process that writes a long one. If swarmd is PID 1, nothing else reaps it either.
+ * The input is not a here-document, because bash may put one on disk, and dash never waits for the process that writes a long
+ * one. If swarmd is PID 1, nothing else reaps it either.
  */
-function toScript(id: string, command: readonly string[], input: string): string {
+function toScript(command: readonly string[], input: string): string {
   // A pipeline costs two more processes.
   const source = input === "" ? "< /dev/null" : `${formatShellLine(["printf", "%s", input])} |`;
-  return `(complaint=$(${source} ${formatShellLine(command)} 2>&1 >/dev/null)
-printf '${id} %s %.${complaintCharactersMax}s\\n' "$?" "\${complaint%%
-*}") &
+  return `complaint=$(${source} ${formatShellLine(command)} 2>&1 >&3 3>&-)
+printf '\\n%s %.500s${terminator}' "$?" "\${complaint%%
+*}"
 `;
 }

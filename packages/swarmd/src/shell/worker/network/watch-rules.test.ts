@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { pollIntervalMs, watchRules } from "./watch-rules.ts";
 
-/** `rules` is what the checksum covers, and `revision` counts the changes of any rule. */
+/** `rules` is what a poll lists, and `revision` counts the changes of any rule. */
 function watch(canListen: boolean) {
   const clock = new ManualClock();
   let announced = Promise.withResolvers<void>();
@@ -35,7 +35,7 @@ function watch(canListen: boolean) {
       readRevision: () => (canListen ? host.revision : undefined),
       awaitChange: async (revision) => (revision === host.revision ? announced.promise : undefined),
     },
-    readChecksum: async () => {
+    read: async () => {
       host.polls += 1;
       return String(host.rules);
     },

@@ -11,26 +11,26 @@ export interface WatchRulesOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly monitor: Pick<KernelMonitor, "awaitChange" | "readRevision">;
-  readonly readChecksum: () => Promise<string>;
-  /** Called when the checksum has changed. */
+  readonly read: () => Promise<string>;
+  /** Called when what `read` lists has changed. */
   readonly changed: () => void;
-  /** Called when the checksum has changed, or the kernel has announced a change of any rule. */
+  /** Called when what `read` lists has changed, or the kernel has announced a change of any rule. */
   readonly mayHaveChanged: () => void;
 }
 
 /** Runs until the signal is aborted. */
 export async function watchRules(options: WatchRulesOptions): Promise<void> {
-  const { changed, clock, mayHaveChanged, monitor, readChecksum, signal } = options;
+  const { changed, clock, mayHaveChanged, monitor, read, signal } = options;
   // Compare with the last two polls, because a second reload can undo a repair before a poll has seen it.
   let [older, last] = ["", ""];
   let lastRevision = monitor.readRevision();
   while (!signal.aborted) {
     const revision = monitor.readRevision();
-    const checksum = await readChecksum().catch(() => undefined);
-    const isQuiet = checksum === last && checksum === older;
-    const hasChanged = checksum !== undefined && !isQuiet;
+    const rules = await read().catch(() => undefined);
+    const isQuiet = rules === last && rules === older;
+    const hasChanged = rules !== undefined && !isQuiet;
     if (hasChanged) {
-      [older, last] = [last, checksum];
+      [older, last] = [last, rules];
       changed();
     }
     if (hasChanged || revision !== lastRevision) mayHaveChanged();

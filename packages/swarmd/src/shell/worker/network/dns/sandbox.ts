@@ -13,7 +13,7 @@ import {
 import type { Clock } from "../../../base/clock.ts";
 import { waitAtMost } from "../../../base/pause.ts";
 import { changeSettings } from "../kernel-settings.ts";
-import { changeRules, runInside } from "../kernel-tools.ts";
+import { changeRules, readListeners, runInside } from "../kernel-tools.ts";
 import { isNamespace, locateSandbox } from "../namespace-paths.ts";
 
 const routesLoopback = "net.ipv4.conf.all.route_localnet";
@@ -46,10 +46,9 @@ export async function awaitSandboxPath(
 
 /** Uses ss, because reading /proc/net/udp skips lines while other sockets are being closed. */
 export async function findResolverPorts(sandbox: string): Promise<ResolverPorts> {
-  const script = `sockets=$(ss -Hlntu src ${engineResolverAddress}); set -f; echo $sockets >&2`;
-  const listing = await runInside(sandbox, script);
+  const listing = await readListeners(engineResolverAddress, { sandbox });
   const find = (protocol: string): number =>
-    Number(new RegExp(`\\b${protocol} \\w+ \\d+ \\d+ \\S+:(\\d+)`).exec(listing)?.[1] ?? 0);
+    Number(new RegExp(`^${protocol} .*?:(\\d+)`, "m").exec(listing)?.[1] ?? 0);
   return { udp: find("udp"), tcp: find("tcp") };
 }
 
