@@ -8,6 +8,7 @@ export const networkPackages = {
   nft: "nftables",
   conntrack: "conntrack",
   nsenter: "util-linux",
+  /** Only earlier releases need it. */
   sysctl: "procps",
   wg: "wireguard-tools",
   "wireguard-go": "wireguard-go",
@@ -22,7 +23,6 @@ export const neededPrograms: readonly NetworkProgram[] = [
   "ss",
   "nft",
   "nsenter",
-  "sysctl",
 ];
 
 /** Returns the packages that provide the programs, without duplicates. */

@@ -165,9 +165,9 @@ const cases: readonly (readonly [Partial<HostFacts>, string, string])[] = [
     "apt-get install --yes iproute2 nftables",
   ],
   [
-    { missingPrograms: ["ip", "sysctl"], installer: "dnf", userId: 1000 },
-    "kernel limits: required programs are missing: ip, sysctl",
-    "sudo dnf install --assumeyes iproute procps-ng",
+    { missingPrograms: ["ip", "nsenter"], installer: "dnf", userId: 1000 },
+    "kernel limits: required programs are missing: ip, nsenter",
+    "sudo dnf install --assumeyes iproute util-linux",
   ],
   [
     { missingPrograms: ["nft"], installer: undefined },

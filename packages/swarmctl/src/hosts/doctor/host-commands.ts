@@ -12,14 +12,14 @@ interface Installer {
   readonly engine?: string;
 }
 
-const redHat: Names = { iproute2: "iproute", procps: "procps-ng", conntrack: "conntrack-tools" };
+const redHat: Names = { iproute2: "iproute", conntrack: "conntrack-tools" };
 const installers: ReadonlyMap<string, Installer> = new Map([
   ["apt-get", { words: "apt-get install --yes", names: {}, engine: "docker.io" }],
   ["dnf", { words: "dnf install --assumeyes", names: redHat }],
   ["yum", { words: "yum install --assumeyes", names: redHat }],
   ["zypper", { words: "zypper --non-interactive install", names: {}, engine: "docker" }],
-  ["apk", { words: "apk add", names: { procps: "procps-ng" }, engine: "docker" }],
-  ["pacman", { words: "pacman -S --noconfirm", names: { procps: "procps-ng" }, engine: "docker" }],
+  ["apk", { words: "apk add", names: {}, engine: "docker" }],
+  ["pacman", { words: "pacman -S --noconfirm", names: {}, engine: "docker" }],
 ]);
 
 /** Prefixes a command with sudo unless the user logs in as root. */

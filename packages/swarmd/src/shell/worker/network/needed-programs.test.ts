@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { findMissingPrograms } from "./needed-programs.ts";
 
 test("all missing programs are reported at once, with their packages", async () => {
-  const [one, two] = [makeDir(["ip", "nft", "nsenter"]), makeDir(["sysctl"])];
+  const [one, two] = [makeDir(["ip", "nft"]), makeDir(["nsenter"])];
   const wanted = [...neededPrograms, "conntrack"] as const;
   // A file that cannot be run is no program.
   writeFileSync(join(two, "conntrack"), "");

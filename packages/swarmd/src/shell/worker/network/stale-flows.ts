@@ -16,7 +16,7 @@ import {
   readFlows,
 } from "./kernel-tools.ts";
 
-/** Only conntrack's netlink interface can delete an entry: nftables cannot, and Node has no netlink sockets. */
+/** nftables cannot delete an entry. */
 export const noConntrack: NetworkProblem = {
   why: "conntrack is not installed: UDP clients that reuse a socket cannot reach a service after its tasks change",
   remedy: "install the conntrack package (conntrack-tools on Fedora and RHEL), then restart swarmd",
