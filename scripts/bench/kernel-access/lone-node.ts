@@ -159,8 +159,12 @@ export class LoneNode {
     }
   }
 
+  get #root(): string {
+    return `/proc/${this.pid}/root`;
+  }
+
   #pathOf(namespace: string): string {
-    return `/proc/${this.pid}/root/run/netns/${namespace}`;
+    return join(this.#root, "run/netns", namespace);
   }
 
   async #awaitRules(namespace: string, pattern: RegExp): Promise<void> {
@@ -182,7 +186,7 @@ export class LoneNode {
   }
 
   async #callDriver(method: string, body: object): Promise<void> {
-    const socketPath = `/proc/${this.pid}/root/run/docker/plugins/swarmkit.sock`;
+    const socketPath = join(this.#root, "run/docker/plugins/swarmkit.sock");
     const call = request({ socketPath, method: "POST", path: `/NetworkDriver.${method}` });
     const [response] = await once(call.end(JSON.stringify(body)), "response");
     const { Err } = (await json(response)) as { readonly Err?: string };

@@ -17,13 +17,7 @@ export const networkPackages = {
 export type NetworkProgram = keyof typeof networkPackages;
 
 /** Overlay networks are unavailable if any of these is missing. */
-export const neededPrograms: readonly NetworkProgram[] = [
-  "ip",
-  "bridge",
-  "ss",
-  "nft",
-  "nsenter",
-];
+export const neededPrograms: readonly NetworkProgram[] = ["ip", "bridge", "ss", "nft", "nsenter"];
 
 /** Returns the packages that provide the programs, without duplicates. */
 export function packagesOf(programs: readonly NetworkProgram[]): readonly string[] {

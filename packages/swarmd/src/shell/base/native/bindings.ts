@@ -75,26 +75,14 @@ function check(syscall: string, result: number): number {
   throw Object.assign(new Error(`${code}: ${getSystemErrorMessage(errno)}, ${syscall}`), { code });
 }
 
-function openHome(): number {
-  homeDescriptor ??= openSync("/proc/thread-self/ns/net", "r");
-  return homeDescriptor;
-}
-
-/**
- * The path at which other programs find swarmd's own network namespace. Its PID does not serve, because that stands for
- * whichever namespace the main thread is in.
- */
-export function homeNamespacePath(): string {
-  return `/proc/${process.pid}/fd/${openHome()}`;
-}
-
 /**
  * Calls `open` inside the network namespace at `path`. Sockets, and files in /proc/sys/net, stay in the namespace in which
  * they were opened. `open` must be synchronous, and must start no process or thread, which would stay there too.
  */
 export function openInNamespace<Opened>(path: string, open: () => Opened): Opened {
   const { setns } = libc();
-  const home = openHome();
+  homeDescriptor ??= openSync("/proc/thread-self/ns/net", "r");
+  const home = homeDescriptor;
   // Root of a user namespace may be allowed to leave, but not to return.
   check("setns", setns(home, CLONE_NEWNET));
   const target = openSync(path, "r");

@@ -125,16 +125,17 @@ function announcesChange(datagram: Buffer): boolean {
 }
 
 /** Ignores what traffic and blocklists cause all the time. */
-function isChange(message: Buffer): boolean {
-  switch (message.readUInt16LE(typeOffset)) {
+function isChange(bytes: Buffer): boolean {
+  switch (bytes.readUInt16LE(typeOffset)) {
     case RTM_NEWNEIGH:
-      return (message.readUInt16LE(neighborStateOffset) & (NUD_NOARP | NUD_PERMANENT)) !== 0;
+      return (bytes.readUInt16LE(neighborStateOffset) & (NUD_NOARP | NUD_PERMANENT)) !== 0;
     case RTM_DELNEIGH:
       // The state of a deleted entry does not show whether it was static.
-      return message.readUInt8(neighborTypeOffset) !== RTN_MULTICAST;
+      return bytes.readUInt8(neighborTypeOffset) !== RTN_MULTICAST;
     case NFT_MSG_NEWSETELEM:
     case NFT_MSG_DELSETELEM:
-      return message.includes("swarmkit");
+      // These name their table, and those of swarmd have this prefix.
+      return bytes.includes("swarmkit");
     case NFT_MSG_NEWGEN:
       return false;
     default:

@@ -74,12 +74,18 @@ export class NameServers {
     const addresses = hasVersion4 || !version6Address ? [address] : [address, version6Address];
     const sockets: Listener[] = [];
     try {
-      for (const own of addresses) sockets.push(await this.#listen(bare(own), network));
+      for (const own of addresses.map(bare)) {
+        const listener = await this.#listen(own, network).catch(
+          async (error: NodeJS.ErrnoException) => {
+            if (error.code !== "EADDRINUSE") throw error;
+            await killOrphans(namespacePath(namespace));
+            return await this.#listen(own, network);
+          },
+        );
+        sockets.push(listener);
+      }
     } catch (cause) {
       closeAll(sockets);
-      // The next attempt finds the port free.
-      if ((cause as NodeJS.ErrnoException).code === "EADDRINUSE")
-        await killOrphans(namespacePath(namespace));
       throw new KernelError(`cannot serve DNS in namespace ${namespace}: ${messageOf(cause)}`, {
         cause,
       });

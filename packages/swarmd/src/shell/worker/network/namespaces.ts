@@ -1,6 +1,7 @@
 // Lists and removes this host's overlay network namespaces and container interfaces.
 import { existsSync } from "node:fs";
-import { readdir } from "node:fs/promises";
+import { readdir, readlink } from "node:fs/promises";
+import { basename } from "node:path";
 import { tunnelPrefix } from "../../../core/network/network-plan.ts";
 import { changeLinks, namespacesDirectory, readKernel } from "./kernel-tools.ts";
 
@@ -51,6 +52,14 @@ export async function readLinkMtu(address: string): Promise<number | undefined> 
 /** Unlike sysfs, this directory shows the network namespace that the caller is in. */
 export function hasInterface(iface: string): boolean {
   return existsSync(`/proc/sys/net/ipv4/conf/${iface}`);
+}
+
+/**
+ * Returns an ID by which `ip` finds the host's namespace. swarmd's PID stands for the main thread, which enters other
+ * namespaces, so this is the ID of a thread in the pool.
+ */
+export async function readHostThreadId(): Promise<string> {
+  return basename(await readlink("/proc/thread-self"));
 }
 
 export function isPort({ ifname }: ShownLink): boolean {

@@ -8,7 +8,6 @@ import { bare } from "../../../core/network/addresses.ts";
 import { tunnelInterface } from "../../../core/network/encryption.ts";
 import { addAddress, bridgeInterface } from "../../../core/network/kernel-network.ts";
 import { anySource, type NetworkPlan, otherSubnetsOf } from "../../../core/network/network-plan.ts";
-import { homeNamespacePath } from "../../base/native/bindings.ts";
 import { changeSettings } from "./kernel-settings.ts";
 import {
   changeBridge,
@@ -18,7 +17,14 @@ import {
   runInside,
   setGroTimeout,
 } from "./kernel-tools.ts";
-import { isPort, listLinks, listOurs, removeNamespace, type ShownLink } from "./namespaces.ts";
+import {
+  isPort,
+  listLinks,
+  listOurs,
+  readHostThreadId,
+  removeNamespace,
+  type ShownLink,
+} from "./namespaces.ts";
 
 const groTimeoutNs = 50_000;
 
@@ -212,7 +218,7 @@ async function removeLeftoverTunnel(iface: string): Promise<boolean> {
   if (paths.length === 0) return false;
   // `ip` shows the namespace that carries a tunnel's packets only if that namespace has a name.
   const name = `sk-probe-host-${process.pid}`;
-  await runInside(homeNamespacePath(), `ip netns attach ${name} $$ || :`);
+  await changeLinks([`netns attach ${name} ${await readHostThreadId()}`], { isForced: true });
   // Another swarmd in its own network namespace uses the same interface names.
   const script = `
 owner=$(ip -oneline link show ${iface} type vxlan | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')

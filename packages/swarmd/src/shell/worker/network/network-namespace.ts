@@ -22,11 +22,16 @@ import type { Challenge } from "../../../core/network/sender-rules.ts";
 import { networkTranslations } from "../../../core/network/stale-flows.ts";
 import { unroutedScript } from "../../../core/network/unrouted-rules.ts";
 import { withdrawFromBalancers } from "../../../core/network/withdraw-backends.ts";
-import { homeNamespacePath } from "../../base/native/bindings.ts";
 import { BackendRules } from "./backend-rules.ts";
 import { HeldNamespace } from "./held-namespace.ts";
 import { changeBridge, changeLinks, forgetConnections, readKernel } from "./kernel-tools.ts";
-import { isPort, listLinks, type ShownAddresses, type ShownLink } from "./namespaces.ts";
+import {
+  isPort,
+  listLinks,
+  readHostThreadId,
+  type ShownAddresses,
+  type ShownLink,
+} from "./namespaces.ts";
 import { attachPorts, setUpInterfaces } from "./network-interfaces.ts";
 import { FlowCleaner } from "./stale-flows.ts";
 
@@ -140,7 +145,7 @@ export class NetworkNamespace {
     const plan = this.#plan;
     if (plan === undefined) throw new Error("the network is not set up yet");
     const { mtu, namespace } = plan;
-    const add = `link add ${peer} type veth peer name ${iface} mtu ${mtu} netns ${homeNamespacePath()}`;
+    const add = `link add ${peer} type veth peer name ${iface} mtu ${mtu} netns ${await readHostThreadId()}`;
     await attachPorts([{ iface: peer, mac }], { mtu, namespace }, [add]);
   }
 

@@ -1,7 +1,11 @@
 // Earlier releases opened their DNS sockets in a child process, which could outlive a killed swarmd and hold the port until
 // the next reboot.
 import { readdir, readFile, stat } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
+import type { Millis } from "../../../../core/lib/time.ts";
 
+/** If a killed process takes longer to close its sockets, the next round tries again. */
+const exitMs: Millis = 100;
 /** Part of that child's command line. */
 const signature = 'process.send("udp", udp';
 
@@ -18,4 +22,5 @@ export async function killOrphans(path: string): Promise<void> {
       // The process has exited.
     }
   }
+  await setTimeout(exitMs);
 }
