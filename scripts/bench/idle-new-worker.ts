@@ -20,8 +20,8 @@ import { ratios, summarize } from "./statistics.ts";
 const replicas = 10;
 const memoryAfterMs = 40_000;
 const cpuSpanMs = 60_000;
-/** containerd and its shims do the same work under both orchestrators, so the second scope is the stricter one. */
-const cpuScopes = ["host", "host without containerd"] as const;
+/** The containers' shims do the same work under both orchestrators, so the second scope is the stricter one. */
+const cpuScopes = ["host", "host without shims"] as const;
 
 type Cpu = Readonly<Record<(typeof cpuScopes)[number], number>>;
 
@@ -99,11 +99,11 @@ async function deploy(cluster: Cluster, signal: AbortSignal): Promise<void> {
 
 function watchWorker(cluster: Cluster): () => Cpu {
   const list = (): readonly string[] => cluster.listProcesses("worker");
-  const isContainerd = (pid: string): boolean =>
-    basename(executableOf(pid)).startsWith("containerd");
+  const isShim = (pid: string): boolean =>
+    basename(executableOf(pid)).startsWith("containerd-shim");
   const readAll = watchCpu(list);
-  const readRest = watchCpu(() => list().filter((pid) => !isContainerd(pid)));
-  return () => ({ host: readAll(), "host without containerd": readRest() });
+  const readRest = watchCpu(() => list().filter((pid) => !isShim(pid)));
+  return () => ({ host: readAll(), "host without shims": readRest() });
 }
 
 /** Lists the worker's swarmd and its descendants. */

@@ -39,10 +39,13 @@ export function watchCpu(listProcesses: () => readonly string[]): () => number {
   const before = readCpuMs(listProcesses());
   const startMs = performance.now();
   return () => {
-    const used = [...readCpuMs(listProcesses())].map(
-      ([counter, ms]) => ms - (before.get(counter) ?? 0),
+    const pids = listProcesses();
+    const used = [...readCpuMs(pids)].map(([counter, ms]) => ms - (before.get(counter) ?? 0));
+    // A process that exits adds the time of its whole life to its parent's counter.
+    const earlier = [...before].flatMap(([counter, ms]) =>
+      pids.includes(/\d+/.exec(counter)?.[0] ?? "") ? [] : ms,
     );
-    return (100 * sum(used)) / (performance.now() - startMs);
+    return (100 * (sum(used) - sum(earlier))) / (performance.now() - startMs);
   };
 }
 
