@@ -12,4 +12,6 @@ export function tuneCollector(): void {
   if (!process.versions.v8.startsWith("14.")) return;
   setFlagsFromString("--external-memory-accounted-in-global-limit");
   setFlagsFromString("--heap-growing-percent=100");
+  // V8 compacts its heap twice when a process becomes idle. The second collection costs as much, and frees little.
+  setFlagsFromString("--memory-reducer-gc-count=1");
 }

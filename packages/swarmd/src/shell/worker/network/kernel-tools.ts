@@ -182,8 +182,8 @@ export async function readChecksum(script: string): Promise<string | undefined> 
   // iproute2 shows the remaining time of address leases and bridge timers.
   const withoutTimers = "s/_(lft|timer) +[0-9.]+//g";
   // nft lists a table last when a repair has replaced it, so each line gets the name of its table as a key for sorting.
-  const withTables = "/^table /h; /^}/{x; s/.*//; x; d;}; G; s/(.*)\\n(.*)/\\2|\\1/";
-  const normalize = `LC_ALL=C sed -E '${withoutTimers}; ${withTables}' | LC_ALL=C sort -s -t '|' -k 1,1`;
+  const withTables = "/^table /h; /^}/{x; s/.*//; x; d;}; G; s/\\n/~/";
+  const normalize = `LC_ALL=C sed -E '${withoutTimers}; ${withTables}' | LC_ALL=C sort -s -t '~' -k 2`;
   const program = `{ sh -e 2> /dev/null || echo failed >&2; } | ${normalize} | cksum`;
   const ended = await shell.run("sh", ["-c", program], `${script}\n`).catch(() => undefined);
   return ended?.status === 0 && ended.complaint === "" ? ended.output.trim() : undefined;
