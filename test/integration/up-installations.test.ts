@@ -58,12 +58,7 @@ describe.runIf(isPossible)(title, () => {
     await hosts?.destroy();
   });
 
-  test("is upgraded after it was rolled back", async () => {
-    // The version is longer, because the compile cache would not notice an edit that keeps the length.
-    await sh(`sed -i 's/"${version}"/"0.0.10"/' ${code}; systemctl restart swarmd`);
-    expect((await up("--dry-run")).stderr).toContain("swarmd 0.0.10 is installed; add --upgrade");
-    await expectUpgrade("", `0.0.10 -> ${version}`);
-  });
+  test("is upgraded after it was rolled back and lost its native module", repairInstallation);
 
   test("is restarted after its files were replaced", async () => {
     await sh(`cp ${code} /opt/copy; mv /opt/copy ${code}`);
@@ -72,8 +67,6 @@ describe.runIf(isPossible)(title, () => {
   });
 
   test("keeps its overlay networks if the new native module cannot load", refuseBrokenModule);
-
-  test("reports a lost native module as a problem, until up replaces it", repairLostModule);
 
   test("keeps its task when the new settings name the wrong engine", async () => {
     const container = await sh("docker ps -q");
@@ -143,11 +136,14 @@ async function refuseBrokenModule(): Promise<void> {
   expect(await readStatus()).not.toContain("native module");
 }
 
-async function repairLostModule(): Promise<void> {
+async function repairInstallation(): Promise<void> {
   const container = await sh("docker ps -q");
-  await sh(`rm /usr/local/${nativeModule}; systemctl restart swarmd`);
+  // The version is longer, because the compile cache would not notice an edit that keeps the length.
+  await sh(`sed -i 's/"${version}"/"0.0.10"/' ${code}; rm /usr/local/${nativeModule}
+    systemctl restart swarmd`);
   await expect.poll(readStatus, polling).toContain(`${nativeModule} is missing`);
-  await expectUpgrade("", `${version} -> ${version}`);
+  expect((await up("--dry-run")).stderr).toContain("swarmd 0.0.10 is installed; add --upgrade");
+  await expectUpgrade("", `0.0.10 -> ${version}`);
   await expect.poll(readStatus, polling).not.toContain("native module");
   expect(await sh("docker ps -q")).toBe(container);
 }
