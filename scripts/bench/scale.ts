@@ -12,6 +12,7 @@ import {
   waitForWorkers,
 } from "./crowd.ts";
 import { withDockerManager } from "./docker-manager.ts";
+import { readMemory } from "./everyday/footprint.ts";
 import { connect, entranceOf, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
@@ -53,6 +54,8 @@ interface Measured {
   readonly idle: readonly Cost[];
   readonly runs: readonly Run[];
   readonly peakMib: number;
+  /** The kernel records no peak for private memory. */
+  readonly privateMib: number;
 }
 
 type ScalePlace = Place & {
@@ -121,7 +124,7 @@ async function measure(
     }
     const peakMib = peakMibOf(pid);
     say(`scale: ${name}: peak memory ${peakMib.toFixed(0)} MiB`);
-    return { idle, runs, peakMib };
+    return { idle, runs, peakMib, privateMib: readMemory([String(pid)]).private };
   } finally {
     crowd.stop();
   }
@@ -192,7 +195,8 @@ interface Row extends Omit<Figure, "summary"> {
   readonly values: readonly number[];
 }
 
-function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured): readonly Row[] {
+function toRows({ nodes, tasks }: ScaleSize, measured: Measured): readonly Row[] {
+  const { idle, runs, peakMib, privateMib } = measured;
   return [
     {
       name: `${nodes} idle agents: manager's share of a core`,
@@ -222,6 +226,7 @@ function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured):
       unit: "MiB",
       values: [peakMib],
     },
+    { name: "manager's private memory at the end", unit: "MiB", values: [privateMib] },
   ];
 }
 
