@@ -29,17 +29,26 @@ export interface ConnectOptions {
   readonly explain?: (error: CliError) => Promise<CliError>;
 }
 
-/** Connects and waits for the server's first frame. Throws CliError if there is no response. */
-export async function openConnection(options: ConnectOptions): Promise<Http2Connection> {
+/**
+ * Connects and waits for the server's first frame. Throws CliError if there is no response. `onAttempt` receives the
+ * plain connection before that frame, which may never come.
+ */
+export async function openConnection(
+  options: ConnectOptions,
+  onAttempt?: (connection: Http2Connection) => void,
+): Promise<Http2Connection> {
   try {
-    return await openHere(options);
+    return await openHere(options, onAttempt);
   } catch (error) {
     if (options.explain === undefined || !(error instanceof CliError)) throw error;
     throw await options.explain(error);
   }
 }
 
-async function openHere(options: ConnectOptions): Promise<Http2Connection> {
+async function openHere(
+  options: ConnectOptions,
+  onAttempt?: (connection: Http2Connection) => void,
+): Promise<Http2Connection> {
   const { dial, socketPath } = options;
   if (dial !== undefined) {
     const connection = await tryOpen(await dial(), options);
@@ -50,7 +59,7 @@ async function openHere(options: ConnectOptions): Promise<Http2Connection> {
       remedy: "check that the port is that of --listen-users, and that swarmd is not shutting down",
     });
   }
-  const plain = await tryOpen(await openSocket(socketPath), options);
+  const plain = await tryOpen(await openSocket(socketPath), options, onAttempt);
   if (plain !== undefined) return plain;
   const secured = await tryOpen(await secure(await openSocket(socketPath)), options);
   if (secured !== undefined) return secured;
@@ -64,6 +73,7 @@ async function openHere(options: ConnectOptions): Promise<Http2Connection> {
 async function tryOpen(
   socket: Socket,
   { timeoutMs, signal, isThroughSsh = false, onData }: ConnectOptions,
+  onAttempt?: (connection: Http2Connection) => void,
 ): Promise<Http2Connection | undefined> {
   const connection = new Http2Connection(socket);
   if (onData !== undefined) socket.on("data", onData);
@@ -77,6 +87,7 @@ async function tryOpen(
   const timer = setTimeout(() => stop(connectionTimedOut(timeoutMs)), timeoutMs);
   signal.addEventListener("abort", interrupt, { once: true });
   if (signal.aborted) interrupt();
+  else onAttempt?.(connection);
   const hasSpoken = await connection.hasSpoken;
   clearTimeout(timer);
   signal.removeEventListener("abort", interrupt);

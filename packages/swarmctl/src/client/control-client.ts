@@ -26,6 +26,11 @@ export type ManagerMethod = UnaryRpc;
 export type ManagerRequest<Name extends ManagerMethod> = RpcRequest<Name>;
 export type ManagerResponse<Name extends ManagerMethod> = RpcResponse<Name>;
 
+/** Whether a call can be repeated, because it changes nothing. */
+export function isReadCall(name: ManagerMethod): boolean {
+  return /^(?:Count|Find|Get|List)[A-Z]/.test(name);
+}
+
 /** The interface through which commands talk to a manager. `cancel` interrupts a stream even while it is idle. */
 export interface ControlClient {
   /**

@@ -90,11 +90,15 @@ describe("a third-party gRPC server", () => {
     expect(error).toMatchObject({ name: "RpcError", status: "UNIMPLEMENTED" });
   });
 
-  test("accepts only TLS, as SwarmKit's does", async () => {
-    server = await listenGrpc(socketPath, { ListNodes: () => ({ nodes: [{ id: "a" }] }) }, "tls");
-    const { nodes } = await client.call("ListNodes", {});
-    expect(nodes.map(({ id }) => id)).toEqual(["a"]);
-  });
+  test.each([false, true])(
+    "accepts only TLS, as SwarmKit's does (SSH: %s)",
+    async (isThroughSsh) => {
+      connect({ isThroughSsh });
+      server = await listenGrpc(socketPath, { ListNodes: () => ({ nodes: [{ id: "a" }] }) }, "tls");
+      const { nodes } = await client.call("ListNodes", {});
+      expect(nodes.map(({ id }) => id)).toEqual(["a"]);
+    },
+  );
 });
 
 test.each([
@@ -114,6 +118,28 @@ test.each([
   const error = await failureOf(client.call("ListNodes", {}));
   expect(error).toMatchObject({ status: "NOT_FOUND" });
   expect(pings > 0).toBe(isThroughSsh);
+});
+
+test.each([
+  ["ListNodes", true],
+  ["RemoveNode", false],
+] as const)("through ssh, %s is sent before the server has spoken: %s", async (name, isEarly) => {
+  connect({ isThroughSsh: true });
+  const silent = createServer().listen(socketPath);
+  const failure = failureOf(client.call(name, {}));
+  const [socket] = (await once(silent, "connection")) as [Socket];
+  // The first ping follows whatever the client sends at once.
+  const ping = Buffer.from([0, 0, 8, 6, 0, 0, 0, 0, 0]);
+  let received = Buffer.alloc(0);
+  for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+    received = Buffer.concat([received, chunk]);
+    if (received.includes(ping)) break;
+  }
+  interruption.abort();
+  expect(await failure).toMatchObject({ kind: "interrupted" });
+  expect(received.includes(`Control/${name}`)).toBe(isEarly);
+  socket.destroy();
+  silent.close();
 });
 
 describe("a server that misbehaves", () => {

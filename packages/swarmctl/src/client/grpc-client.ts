@@ -4,7 +4,7 @@ import { type Codec, getCodec, type Method, rpcs, services } from "@swarmkit/pro
 import type { DeepPartial, MessageName, MessageTypes } from "@swarmkit/proto/types";
 import { version } from "../base/version.ts";
 import { type ConnectOptions, openConnection } from "./connection.ts";
-import type { ControlClient, ManagerMethod } from "./control-client.ts";
+import { type ControlClient, isReadCall, type ManagerMethod } from "./control-client.ts";
 import { readEngineReply, toEngineRequests } from "./engine-call.ts";
 import type { Http2Connection } from "./http2/http2-connection.ts";
 import { keepAwake } from "./keep-awake.ts";
@@ -38,15 +38,18 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     const method = rpcs[name];
     const requestCodec = getCodec<MessageName>(method.request);
     const message = requestCodec.encode(requestCodec.create(request));
-    const reply = await callUnary(await open(), {
-      path: method.path,
-      message,
-      userAgent: `swarmctl/${version}`,
-      timeoutMs: name === "RecreateServices" ? Math.max(timeoutMs, imagesTimeoutMs) : timeoutMs,
-      replyBytesMax,
-      signal,
-      socketPath,
-    });
+    const send = (connection: Http2Connection): Promise<Uint8Array> =>
+      callUnary(connection, {
+        path: method.path,
+        message,
+        userAgent: `swarmctl/${version}`,
+        timeoutMs: name === "RecreateServices" ? Math.max(timeoutMs, imagesTimeoutMs) : timeoutMs,
+        replyBytesMax,
+        signal,
+        socketPath,
+      });
+    const isEarly = options.isThroughSsh === true && isReadCall(name);
+    const reply = await (isEarly ? sendEarly(open, send) : send(await open()));
     return getCodec<MessageName>(method.response).decode(reply);
   };
   async function* stream<Q extends MessageName, R extends MessageName>(
@@ -97,6 +100,26 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
   };
 }
 
+type Open = (onAttempt?: (connection: Http2Connection) => void) => Promise<Http2Connection>;
+
+/**
+ * Saves a round trip on a new connection, by sending a read before the server has spoken. If the server turns out to
+ * need TLS, the read is sent again.
+ */
+async function sendEarly<T>(
+  open: Open,
+  send: (connection: Http2Connection) => Promise<T>,
+): Promise<T> {
+  const replies = new Map<Http2Connection, Promise<T>>();
+  const opened = await open((attempt) => {
+    const reply = send(attempt);
+    replies.set(attempt, reply);
+    // `open` explains why an attempt has failed.
+    reply.catch(() => undefined);
+  });
+  return await (replies.get(opened) ?? send(opened));
+}
+
 /** A watch has no timeout, so only a ping can distinguish a quiet swarm from a dead connection. */
 async function* withKeepalive<T>(
   open: () => Promise<Http2Connection>,
@@ -122,7 +145,7 @@ export function wasNotSent(error: unknown): boolean {
 }
 
 function shareConnection(options: ClientOptions): {
-  readonly open: () => Promise<Http2Connection>;
+  readonly open: Open;
   readonly close: () => void;
 } {
   const { isThroughSsh = false } = options;
@@ -131,8 +154,8 @@ function shareConnection(options: ClientOptions): {
   const forget = (): void => {
     connection = undefined;
   };
-  const open = async (): Promise<Http2Connection> => {
-    connection ??= openConnection(options).then(
+  const open: Open = async (onAttempt) => {
+    connection ??= openConnection(options, onAttempt).then(
       (opened) => {
         void opened.closed.then(forget);
         return opened;

@@ -1,14 +1,12 @@
 // A client for a swarm rather than for one manager. A call is repeated on another manager only if it is a read or was
 // certainly not executed. A stream is never repeated here, because only its reader knows where to resume.
 import { CliError } from "../../base/errors.ts";
-import type { ControlClient } from "../control-client.ts";
+import { type ControlClient, isReadCall } from "../control-client.ts";
 import { wasNotSent } from "../grpc-client.ts";
 import { RpcError } from "../rpc-error.ts";
 import type { KnownSwarm } from "../ssh/manager-place.ts";
 import type { ManagerLink } from "./manager-link.ts";
 import { type FailoverOptions, ManagerPicker } from "./manager-picker.ts";
-
-const readNames = /^(?:Count|Find|Get|List)[A-Z]/;
 
 export function createFailoverClient(known: KnownSwarm, options: FailoverOptions): ControlClient {
   const picker = new ManagerPicker(known, options);
@@ -59,7 +57,7 @@ export function createFailoverClient(known: KnownSwarm, options: FailoverOptions
     yield* explain(use(await (await picker.link()).client));
   }
   return {
-    call: (name, parts) => request(readNames.test(name), (client) => client.call(name, parts)),
+    call: (name, parts) => request(isReadCall(name), (client) => client.call(name, parts)),
     listTasks: (parts) => stream((client) => client.listTasks(parts)),
     listServices: (parts) => stream((client) => client.listServices(parts)),
     saveSnapshot: () => stream((client) => client.saveSnapshot()),
