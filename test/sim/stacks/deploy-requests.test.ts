@@ -4,6 +4,8 @@ import { expect, test } from "vitest";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { loadFirstSnapshot } from "../../../packages/swarmctl/src/stack/first-snapshot.ts";
 import { jointCreationsMax } from "../../../packages/swarmctl/src/stack/plan/joint-creations.ts";
+import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changesPerTransactionMax } from "../../../packages/swarmd/src/core/store/limits.ts";
 import { aUser } from "../../../packages/swarmd/src/testing/access-world.ts";
 import type { Command } from "./deploy-world.ts";
@@ -27,16 +29,41 @@ const withData = toFiles(1, () => ({ secrets: ["key"], configs: ["site"], volume
   volumes: { db: {} },
 });
 
+/** Its nodes have engines, which a deployment asks about containers outside the swarm. */
+class EngineSwarm extends Swarm {
+  requests: string[] = [];
+
+  constructor() {
+    super();
+    this.swarm.write((tx) => {
+      for (const node of tx.find("node", { by: "all" })) {
+        const engine = { ...node.description?.engine, engineVersion: "28.0.0" };
+        tx.update("node", { ...node, description: { ...node.description, engine } });
+      }
+      return succeed(undefined);
+    });
+  }
+
+  protected override extendHandlers(handlers: Handlers): Handlers {
+    const callEngine = () => {
+      this.requests.push("CallEngine");
+      return { body: [] };
+    };
+    return { ...handlers, callEngine };
+  }
+}
+
 /** A swarm's first deployment also registers the kind of the history's records. */
-async function start(defaults: string): Promise<Swarm> {
-  const swarm = new Swarm();
+async function start(defaults: string): Promise<EngineSwarm> {
+  const swarm = new EngineSwarm();
   await swarm.ctl(`cluster update --defaults ${defaults}`);
   await swarm.ctl(`${deploy} bank`, withData);
   return swarm;
 }
 
-async function trace(swarm: Swarm, command: Command): Promise<readonly string[]> {
+async function trace(swarm: EngineSwarm, command: Command): Promise<readonly string[]> {
   const requests: string[] = [];
+  swarm.requests = requests;
   const result = await swarm.run({ ...command, observe: (name) => requests.push(name) });
   expect(result.exitCode, result.stderr).toBe(0);
   return requests;
@@ -50,11 +77,13 @@ test.each([
   async (defaults, check, save) => {
     const swarm = await start(defaults);
     const expected = [
-      ...["GetStackState", "CheckChanges", ...check],
+      "GetStackState",
+      // The containers and networks of both nodes, without waiting for the dry run.
+      ...["CallEngine", "CallEngine", "CallEngine", "CallEngine", "CheckChanges", ...check],
       // The lease, the revision, and the objects.
       ...["ApplyChanges", "GetStackState", "CreateResource", ...save, "ApplyChanges"],
       // The empty plan, the revision's outcome, and the end of the lease.
-      ...["GetStackState", "GetStackState", "UpdateResource", "ApplyChanges"],
+      ...["GetStackState", "UpdateResource", "ApplyChanges"],
     ];
     const six = toFiles(1, () => ({ deploy: { replicas: 6 } }));
     expect(await trace(swarm, { line: `${deploy} one`, files: six })).toEqual(expected);
@@ -75,7 +104,7 @@ test("a large stack is created in as few transactions as the limits allow", asyn
   expect(sizes).toHaveLength(3);
   expect(Math.max(...sizes)).toBeLessThanOrEqual(changesPerTransactionMax);
   // Each further transaction is planned and checked again.
-  expect(requests).toHaveLength(12 + 2 * 3);
+  expect(requests).toHaveLength(15 + 2 * 3);
 });
 
 test.each([undefined, aUser({ stacks: ["shop"] })])(

@@ -241,11 +241,22 @@ export class DeployWorld {
 
   /** Returns a client whose requests are answered at once. */
   connect(): ControlClient {
-    return fakeClient(this.extendHandlers(this.#toHandlers({ line: "" }, [])));
+    return this.#toClient({ line: "" }, []);
   }
 
   protected extendHandlers(handlers: Handlers): Handlers {
     return handlers;
+  }
+
+  /** A world that changes what a list returns has no snapshots, which would bypass that. */
+  #toClient(command: Command, writes: string[]): ControlClient {
+    const own = this.#toHandlers(command, writes);
+    const all = this.extendHandlers(own);
+    const { GetStackState: _, ...separate } = all;
+    const changesList = (Object.keys(own) as (keyof Handlers)[]).some(
+      (name) => name.startsWith("List") && all[name] !== own[name],
+    );
+    return fakeClient(changesList ? separate : all);
   }
 
   #passTime(processes: readonly Process[]): void {
@@ -269,7 +280,7 @@ export class DeployWorld {
       const { stdout, stderr, exitCode } = run;
       process.result = { stdout, stderr, exitCode, writes, elapsedMs: this.swarm.now - startMs };
     };
-    const direct = fakeClient(this.extendHandlers(this.#toHandlers(command, writes)));
+    const direct = this.#toClient(command, writes);
     let count = 0;
     const call = async (name: ManagerMethod & TableRpc, request: object): Promise<unknown> => {
       await new Promise<void>((resolve) => {

@@ -15,7 +15,7 @@ import { keepAdoptedImages } from "./adopt/adopted-images.ts";
 import { keepAdoptedVolumes } from "./adopt/adopted-volumes.ts";
 import { type Adoption, checkAdoption, findAdoption, listHostPaths } from "./adopt/adoption.ts";
 import { checkDrift } from "./adopt/check-drift.ts";
-import { checkObstacles } from "./adopt/check-obstacles.ts";
+import { findObstacles } from "./adopt/check-obstacles.ts";
 import { reviewOwnFiles } from "./adopt/own-files.ts";
 import { checkAccessEarly } from "./check/check-access.ts";
 import { describeRestarts } from "./check/check-meaning.ts";
@@ -223,16 +223,8 @@ async function planLoadedStack(
     isDeployer: user?.grant?.role === "deployer",
     isRedeployment: flags.revision !== undefined,
   };
-  const prepared = await planAndCheck(
-    context,
-    compose,
-    isViewer ? toViewersInput(input) : input,
-    isLenient,
-  );
-  if (adoption !== undefined) checkAdoption(adoption, prepared.plan, problems);
-  if (adoption !== undefined) await checkDrift(context, adoption, stack, problems);
-  await checkObstacles(context, prepared, adoption, problems);
-  reportProblems(context, problems, { isLenient });
+  const checked = isViewer ? toViewersInput(input) : input;
+  const prepared = await planForHosts(context, checked, { adoption, compose, isLenient }, problems);
   if (flags.quiet !== true)
     context.report([
       ...describeInputs(context, prepared.plan, built, flags.dryRun === true),
@@ -250,6 +242,30 @@ async function planLoadedStack(
   const files = adoption && (await reviewOwnFiles(context, adoption, prepared.plan));
   const risks = [prepared, placed, files].flatMap((it) => it?.risks ?? []);
   return { ...prepared, acceptedCodes, adoption, ownFiles: files, recordHome, risks };
+}
+
+/** Checks the plan with the leader and, at the same time, against what the hosts run outside the swarm. */
+async function planForHosts(
+  context: CommandContext,
+  input: PlanInput,
+  {
+    adoption,
+    compose,
+    isLenient,
+  }: Pick<LoadedStack, "adoption" | "compose"> & { readonly isLenient: boolean },
+  problems: Problems,
+): Promise<Prepared> {
+  let reportObstacles: ReturnType<typeof findObstacles> | undefined;
+  const onDryRun = (plan: Prepared): void => {
+    reportObstacles = findObstacles(context, plan, adoption);
+  };
+  const prepared = await planAndCheck(context, compose, input, { isLenient, onDryRun });
+  if (adoption !== undefined) checkAdoption(adoption, prepared.plan, problems);
+  if (adoption !== undefined) await checkDrift(context, adoption, input.stack, problems);
+  reportObstacles ??= findObstacles(context, prepared, adoption);
+  await reportObstacles(problems);
+  reportProblems(context, problems, { isLenient });
+  return prepared;
 }
 
 /** Scripts may pass `--build=false` to `stack deploy`, where it only turns `--build` off. */

@@ -19,7 +19,7 @@ import type { Line } from "../plan/format-plan.ts";
 import type { StackPlan } from "../plan/plan.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 import { loadPresent, ofStack } from "../present.ts";
-import { type ForeignContainer, surveyNodes } from "./survey-nodes.ts";
+import { type ForeignContainer, startSurvey } from "./survey-nodes.ts";
 
 export interface Adoption {
   readonly node: Node;
@@ -38,7 +38,8 @@ export async function findAdoption(
   if (((await identifyUser(context))?.grant?.role ?? "admin") !== "admin")
     throw fail("that needs the admin role", "ask an administrator");
   const { nodes, services } = await loadPresent(context);
-  const surveys = await surveyNodes(context, nodes);
+  const collectSurveys = startSurvey(context, nodes);
+  const surveys = await collectSurveys();
   const found = surveys.flatMap(({ containers: all, node }) => {
     const own = all.filter((container) => projectOf(container) === stack);
     // A habitual `docker compose up` beside the stack leaves containers that have never run, with empty anonymous volumes.

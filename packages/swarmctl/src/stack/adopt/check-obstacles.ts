@@ -1,6 +1,6 @@
 // Names the Compose projects, containers and networks that are in a deployment's way. Only what the deployment adds is
 // checked, so a routine one asks no node, and nothing that already works is refused.
-import type { PortConfig, ServiceSpec } from "@swarmkit/proto/types";
+import type { Node, PortConfig, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import type { Problems, StackService } from "@swarmkit/spec/compose";
 import {
@@ -14,9 +14,10 @@ import { listWriters, type Writer } from "@swarmkit/spec/pods";
 import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { Prepared } from "../check/plan-and-check.ts";
+import type { StackPlan } from "../plan/plan.ts";
 import type { ServiceStep } from "../plan/service-plan.ts";
 import { type Adoption, serviceKeyOf } from "./adoption.ts";
-import { type ForeignContainer, type NodeSurvey, surveyNodes } from "./survey-nodes.ts";
+import { type ForeignContainer, type NodeSurvey, startSurvey } from "./survey-nodes.ts";
 
 interface Addition {
   readonly wanted: StackService;
@@ -26,24 +27,45 @@ interface Addition {
   readonly networks: readonly string[];
 }
 
-export async function checkObstacles(
+/**
+ * Starts to ask the nodes, which can overlap with the leader's dry run. The result reports the obstacles, and need not
+ * be called.
+ */
+export function findObstacles(
   context: CommandContext,
   { input, plan }: Prepared,
   adoption: Adoption | undefined,
-  problems: Problems,
-): Promise<void> {
+): (problems: Problems) => Promise<void> {
   const additions = plan.services.flatMap((step) => findAddition(step) ?? []);
   const nodes = input.present.nodes.filter(
     (node) =>
       node.spec.availability === "ACTIVE" &&
       additions.some(({ spec }) => meetsConstraints(spec.task, node)),
   );
+  const collect = startSurvey(context, nodes);
+  return async (problems) =>
+    checkObstacles({ additions, adoption, nodes, plan }, await collect(), problems);
+}
+
+interface Facts {
+  readonly plan: StackPlan;
+  readonly additions: readonly Addition[];
+  /** The nodes that may run an addition. */
+  readonly nodes: readonly Node[];
+  readonly adoption: Adoption | undefined;
+}
+
+function checkObstacles(
+  { additions, adoption, nodes, plan }: Facts,
+  surveys: readonly NodeSurvey[],
+  problems: Problems,
+): void {
   const isFirst = plan.services.every(({ kind }) => kind === "create");
   const overlays = plan.networks.flatMap((step) => {
     const spec = step.kind === "keep" ? step.network.spec : step.wanted.spec;
     return (spec?.driverConfig?.name || "overlay") === "overlay" ? step.wanted.name : [];
   });
-  for (const found of await surveyNodes(context, nodes)) {
+  for (const found of surveys) {
     const own = additions.filter(({ spec }) => meetsConstraints(spec.task, found.node));
     const isAdopted = found.node.id === adoption?.node.id;
     const survey = isAdopted ? withoutProject(found, plan.stack) : found;

@@ -30,14 +30,17 @@ export interface NodeSurvey {
   readonly networks: readonly ForeignNetwork[];
 }
 
-/** Omits the nodes that cannot be asked. Each node also checks its tasks itself, although only after the change. */
-export async function surveyNodes(
+/**
+ * Prints nothing until the result is called, which omits the nodes that cannot be asked. Each node also checks its tasks
+ * itself, although only after the change.
+ */
+export function startSurvey(
   context: CommandContext,
   nodes: readonly Node[],
-): Promise<readonly NodeSurvey[]> {
+): () => Promise<readonly NodeSurvey[]> {
   const silent: string[] = [];
   const asked = nodes.filter((node) => hasEngine(node) && node.status.state === "READY");
-  const surveys = await inTurns(asked, askedAtOnceMax, (node) =>
+  const asking = inTurns(asked, askedAtOnceMax, (node) =>
     surveyNode(context, node).catch((error: unknown) => {
       if (context.signal.aborted) throw error;
       if (!isUnknownCall(error) && !hasStatus(error, "PERMISSION_DENIED"))
@@ -45,12 +48,17 @@ export async function surveyNodes(
       return [];
     }),
   );
-  if (silent.length > 0)
-    context.report({
-      kind: "note",
-      text: `cannot check ${nameSome(silent)} for containers outside the swarm`,
-    });
-  return surveys.flat();
+  // An interruption also ends whatever runs meanwhile.
+  asking.catch(() => undefined);
+  return async () => {
+    const surveys = await asking;
+    if (silent.length > 0)
+      context.report({
+        kind: "note",
+        text: `cannot check ${nameSome(silent)} for containers outside the swarm`,
+      });
+    return surveys.flat();
+  };
 }
 
 async function surveyNode(context: CommandContext, node: Node): Promise<NodeSurvey> {

@@ -22,7 +22,7 @@ import { groupServices } from "../plan/service-groups.ts";
 import { toPlannedSpec } from "../plan/service-plan.ts";
 import { nameOf, ofStack, type Present } from "../present.ts";
 import { isOnOneTerminal } from "../report/release-report.ts";
-import { loadSnapshot } from "../snapshot.ts";
+import { loadSnapshot, type StackSnapshot } from "../snapshot.ts";
 import { storeWithDeployment } from "../stored/keep-project.ts";
 import { limitRights } from "../stored/limit-rights.ts";
 import { announceChanges } from "./announce-changes.ts";
@@ -65,7 +65,7 @@ export async function applyPlan(
   };
   await withRevision(context, change, async (lease, present) => {
     await prepared.recordHome?.();
-    await new Deployment(context, prepared, options, lease).run(present);
+    return await new Deployment(context, prepared, options, lease).run(present);
   });
 }
 
@@ -119,6 +119,8 @@ class Deployment {
   /** Dependencies that have already been waited for. */
   readonly #awaited = new Set<string>();
   #prepared: Prepared;
+  /** The snapshot of the current plan, if it was taken after the last write. */
+  #latest: StackSnapshot | undefined;
   /** The services that go before the hooks have passed. Empty after that. */
   #early: ReadonlyMap<string, EarlyRole> = new Map();
 
@@ -143,8 +145,11 @@ class Deployment {
     this.#expected = new ExpectedSpecs(prepared.input);
   }
 
-  /** `present` was read after the lease was taken. Until then, an earlier deployment could still write. */
-  async run(present: Present): Promise<void> {
+  /**
+   * `present` was read after the lease was taken. Until then, an earlier deployment could still write. Returns the
+   * resulting state, if it has been read.
+   */
+  async run(present: Present): Promise<StackSnapshot | undefined> {
     await this.#planWith(present, this.#prepared);
     const { changes, input, plan } = this.#prepared;
     this.#early = findEarlyRoles(plan.services, changes.services, input.present);
@@ -155,6 +160,7 @@ class Deployment {
       await this.#planAgain();
     }
     await this.#finish();
+    return this.#latest;
   }
 
   /** Applies changes until a fresh plan is empty. */
@@ -189,7 +195,7 @@ class Deployment {
     const hooks = [...this.#early].flatMap(([name, role]) =>
       role === "hook" && !this.#written.has(name) ? [name] : [],
     );
-    await this.#lease.setPending([...this.#listPending(), ...hooks]);
+    if (await this.#lease.setPending([...this.#listPending(), ...hooks])) this.#latest = undefined;
   }
 
   #listPending(): readonly string[] {
@@ -409,7 +415,8 @@ class Deployment {
   }
 
   async #planAgain(): Promise<void> {
-    await this.#planWith((await loadSnapshot(this.#context, this.#prepared.plan.stack)).present);
+    this.#latest = await loadSnapshot(this.#context, this.#prepared.plan.stack);
+    await this.#planWith(this.#latest.present);
   }
 
   async #planWith(present: Present, accepted?: Prepared): Promise<void> {
@@ -417,7 +424,12 @@ class Deployment {
     // Warnings were shown with the first plan.
     const quiet = { ...this.#context, report: () => undefined };
     try {
-      this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true, accepted);
+      this.#prepared = await planAndCheck(
+        quiet,
+        compose,
+        { ...input, present },
+        { isLenient: true, accepted },
+      );
       // Services that were new together in the first plan can now look like a writer that joins another.
       const losses =
         this.#prepared.risks?.filter(({ risk = "" }) => /^(?:drop|revert|clear):/.test(risk)) ?? [];
@@ -439,6 +451,7 @@ class Deployment {
     }
     const { isQuiet, isDetached } = this.#options;
     const removals = listSafeRemovals(this.#context, this.#prepared, isDetached);
+    if (removals.length > 0) this.#latest = undefined;
     await removeParts(this.#context, removals, {
       isQuiet,
       waits: !isDetached,

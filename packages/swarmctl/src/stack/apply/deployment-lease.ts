@@ -79,10 +79,11 @@ export class DeploymentLease {
     }
   }
 
-  async setPending(names: readonly string[]): Promise<void> {
-    if (isDeepStrictEqual(new Set(names), new Set(this.#pending))) return;
+  /** Returns whether that took a write. */
+  async setPending(names: readonly string[]): Promise<boolean> {
+    if (isDeepStrictEqual(new Set(names), new Set(this.#pending))) return false;
     this.#pending = [...new Set(names)];
-    if (this.#isTracked) await this.#announce("PROGRESS");
+    return this.#isTracked && (await this.#announce("PROGRESS"));
   }
 
   /** Applies the steps in one transaction. Returns false, with nothing changed, if the managers cannot. */

@@ -35,16 +35,20 @@ export interface Prepared extends Consents {
 const attemptsMax = 10;
 const pauseStepMs = 100;
 
-/**
- * Throws CliError after reporting every problem. Changes nothing. The leader is not asked again about the requests of
- * `accepted`, an earlier plan whose risks the user has accepted, as long as the stack is unchanged.
- */
+interface CheckOptions {
+  readonly isLenient: boolean;
+  /** An earlier plan whose risks the user has accepted. The same requests for an unchanged stack need no second dry run. */
+  readonly accepted?: Prepared | undefined;
+  /** Receives each plan that has passed the client's own checks, just before its dry run. */
+  readonly onDryRun?: (prepared: Prepared) => void;
+}
+
+/** Throws CliError after reporting every problem. Changes nothing. */
 export async function planAndCheck(
   context: CommandContext,
   compose: Compose,
   first: PlanInput,
-  isLenient: boolean,
-  accepted?: Prepared,
+  options: CheckOptions,
 ): Promise<Prepared> {
   const stack = first.stack.name;
   let input = first;
@@ -52,11 +56,11 @@ export async function planAndCheck(
     const plan = planStack(input);
     const prepared = { compose, input, plan, changes: listChanges(plan, input.present) };
     const problems = new compose.Problems();
-    const consents = await findProblems(context, prepared, problems, accepted);
+    const consents = await findProblems(context, prepared, problems, options);
     // If the stack changed in the meantime, the errors may come from stale state rather than from the files.
     const present = problems.count("error") > 0 ? await loadPresent(context, stack) : input.present;
     if (listVersions(present, stack) === listVersions(input.present, stack)) {
-      reportProblems(context, problems, { isLenient });
+      reportProblems(context, problems, { isLenient: options.isLenient });
       return { ...prepared, ...consents };
     }
     await context.pause(pauseStepMs * (attempt - 1), context.signal);
@@ -87,7 +91,7 @@ async function findProblems(
   context: CommandContext,
   prepared: Prepared,
   problems: Problems,
-  accepted: Prepared | undefined,
+  { accepted, onDryRun }: CheckOptions,
 ): Promise<Consents> {
   const { input, plan, changes } = prepared;
   const { stack, present } = input;
@@ -101,6 +105,7 @@ async function findProblems(
   checkReruns(plan, present, problems);
   checkAliases(stack, present, problems);
   if (problems.count("error") > 0) return {};
+  onDryRun?.(prepared);
   const isAccepted = accepted && isDeepStrictEqual(identify(accepted), identify(prepared));
   const consents = isAccepted
     ? {}

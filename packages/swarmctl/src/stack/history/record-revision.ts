@@ -65,10 +65,11 @@ const errorOutcomes: Partial<Record<ErrorKind, RevisionOutcome>> = {
   timeout: "in progress",
 };
 
+/** `apply` may return a snapshot that it has taken after its last write. */
 export async function withRevision(
   context: CommandContext,
   planned: Change,
-  apply: (lease: DeploymentLease, present: Present) => Promise<void>,
+  apply: (lease: DeploymentLease, present: Present) => Promise<StackSnapshot | undefined>,
 ): Promise<void> {
   const lease = new DeploymentLease(context, planned);
   await lease.hold(async () => {
@@ -80,8 +81,9 @@ export async function withRevision(
     // The history must not have the revision of a later deployment.
     if (changes !== "") lease.checkIn(snapshot);
     if (changes !== "") await tolerate(context, recordBefore(context, change, changes));
+    let after: StackSnapshot | undefined;
     try {
-      await apply(lease, present);
+      after = await apply(lease, present);
     } catch (error) {
       const outcome = error instanceof CliError ? errorOutcomes[error.kind] : undefined;
       if (outcome !== undefined && changes !== "")
@@ -89,7 +91,7 @@ export async function withRevision(
       await reportUndone(context, change, lease).catch(skipFailure);
       throw error;
     }
-    await tolerate(context, recordAfter(context, change, changes, undefined));
+    await tolerate(context, recordAfter(context, change, changes, undefined, after));
     planned.onEnd?.();
   });
 }
@@ -202,10 +204,11 @@ async function recordAfter(
   change: Started,
   changes: string,
   failure: RevisionOutcome | undefined,
+  after?: StackSnapshot,
 ): Promise<void> {
   const { cause, isDetached, message, stack } = change;
   const { client, now } = context;
-  const { history, present, project } = await loadSnapshot(context, stack);
+  const { history, present, project } = after ?? (await loadSnapshot(context, stack));
   const target = { client, stack, networks: present.networks };
   const [specs, planned] = [specsOf(present, stack), resolvePlaceholders(change.specs, present)];
   const isUnreleased = hasHeldService(present, stack);

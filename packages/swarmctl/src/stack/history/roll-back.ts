@@ -119,6 +119,7 @@ export async function applyRollback(
       .filter((step) => step.kind === "remove")
       .map(({ service }) => ({ kind: "service", id: service.id, name: nameOf(service) }) as const);
     await removeParts(context, removals, { isQuiet, waits: !isDetached, leases: [lease] });
+    return undefined;
   });
 }
 

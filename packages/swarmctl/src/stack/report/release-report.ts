@@ -12,8 +12,8 @@ import type { Action } from "../../view-model/actions.ts";
 import { toStackRollback } from "../../view-model/advice/offers.ts";
 import type { Verdict } from "../../view-model/steps.ts";
 import { hasHeldService, isSameRelease, specsOf } from "../history/judge-revisions.ts";
-import { loadStackHistory } from "../history/stack-history.ts";
 import { loadPresent, nameOf, ofStack, type Present } from "../present.ts";
+import { loadSnapshot } from "../snapshot.ts";
 import { listUrls } from "./list-urls.ts";
 
 const wordings = {
@@ -113,11 +113,7 @@ export async function offerChoices(
 }
 
 async function loadResult(context: CommandContext, { only, stack }: Release): Promise<Result> {
-  const { client } = context;
-  const [present, history] = await Promise.all([
-    loadPresent(context, stack),
-    loadStackHistory(client, stack),
-  ]);
+  const { history, present } = await loadSnapshot(context, stack);
   const isMeant = (service: Service): boolean => only?.includes(nameOf(service)) ?? true;
   const services = ofStack(present.services, stack).filter(isMeant);
   const latest = history.at(-1);
