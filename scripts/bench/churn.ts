@@ -4,7 +4,7 @@ import { seededRandom } from "../lib/base/random.ts";
 import { say, waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
 import type { LocalSwarm } from "../lib/swarm/local-swarm.ts";
-import { type Heap, readHeap } from "./inspector.ts";
+import { type Heap, inspectorFlag, readHeap } from "./inspector.ts";
 import { type Managers, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { median, summarize } from "./statistics.ts";
@@ -26,7 +26,7 @@ export interface ChurnPlace extends Place {
 type Samples = ReadonlyMap<LocalNode, Heap[]>;
 
 export async function measureChurn({ minutes, ...place }: ChurnPlace): Promise<readonly Figure[]> {
-  const nodeFlags = ["--inspect-port=127.0.0.1:0"];
+  const nodeFlags = [inspectorFlag];
   const options = { count: 3, flags: ["--executor", "process"], nodeFlags };
   return await withManagers(place, options, async ({ swarm }: Managers) => {
     for (let number = 1; number <= workers; number += 1) {

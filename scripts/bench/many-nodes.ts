@@ -21,6 +21,7 @@ import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import type { AgentJournal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
 import { FakeExecutor, FakeHost } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
 import { describeError, say } from "../lib/base/run.ts";
+import { paceAssignments } from "./pace-assignments.ts";
 import { simulateUsage } from "./simulated-usage.ts";
 
 /** The request from the parent process. */
@@ -128,17 +129,19 @@ async function startAgent(
   const prng = createPrng(number);
   const remotes = await Remotes.open("", addresses);
   let address = "";
+  // A description has the host's addresses. If one changed, every agent would open a new session during a measurement.
+  const description = await describeNode(executor, { identity, flags });
   const agent: Agent = new Agent({
     ...(hasUsage && { exchangeTargets: simulateUsage(() => agent.tasks()) }),
     executor,
     journal: forgetful,
-    connect: () => {
+    connect: async () => {
       address = remotes.pick(prng) ?? "";
-      return connectDispatcher({ kind: "remote", address }, identity);
+      return paceAssignments(await connectDispatcher({ kind: "remote", address }, identity));
     },
     clock: systemClock,
     prng,
-    describe: () => describeNode(executor, { identity, flags }),
+    describe: async () => description,
     log: silentLogger,
     observer: {
       sessionMessage: ({ managers }) => remotes.weigh(managers),

@@ -4,7 +4,7 @@ import { say, waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
 import { readMemory } from "./everyday/footprint.ts";
 import { fillStore, services, tasks } from "./full-store.ts";
-import { readHeap } from "./inspector.ts";
+import { inspectorFlag, readHeap } from "./inspector.ts";
 import { connect, type Managers, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
@@ -21,7 +21,7 @@ interface Memory {
 }
 
 export async function measureRestart(place: Place, rounds: number): Promise<readonly Figure[]> {
-  const nodeFlags = ["--inspect-port=127.0.0.1:0"];
+  const nodeFlags = [inspectorFlag];
   return await withManagers(place, { count: 1, nodeFlags }, async (world) => {
     const empty = await restart(world);
     const before = await measureMemory(world.swarm.manager);

@@ -3,9 +3,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { DeepPartial, PlannedChange } from "../../packages/proto/src/index.ts";
 import { replicasMax } from "../../packages/spec/src/replicas.ts";
 import { say, waitUntil } from "../lib/base/run.ts";
+import type { LocalNode } from "../lib/swarm/local-node.ts";
 import type { Control } from "./control.ts";
 import { startNodes } from "./crowd.ts";
 import { writeUntilDone } from "./failover.ts";
+import { inspectorFlag, type LongestTurn, watchTurns } from "./inspector.ts";
 import { connect, entranceOf, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import type { ScaleSize } from "./scale.ts";
@@ -23,7 +25,7 @@ export async function measureScalePlan(
   roundCount: number,
 ): Promise<readonly Figure[]> {
   const { signal, size } = place;
-  return await withManagers(place, { count: 3 }, async (world) => {
+  return await withManagers(place, { count: 3, nodeFlags: [inspectorFlag] }, async (world) => {
     for (const { name } of world.swarm.managers) await world.swarm.mustCtl("node", "drain", name);
     const crowd = await startNodes(await entranceOf(world), {
       as: "agents",
@@ -31,7 +33,9 @@ export async function measureScalePlan(
       atOnce: 50,
       signal,
     });
-    const control = connect((await world.order())[0]);
+    const [leader] = await world.order();
+    const control = connect(leader);
+    const countLost = async (): Promise<number> => (await crowd.look(signal)).lostSessions;
     try {
       const few = await startService(world, crowd, { signal, size: { ...size, tasks: fewTasks } });
       await waitForRunning(control, few.serviceIds, fewTasks, signal);
@@ -42,6 +46,7 @@ export async function measureScalePlan(
       const serviceIds = [...few.serviceIds, ...more];
       await waitForRunning(control, serviceIds, size.tasks, signal);
       const amongAll = await timeSmallPlans(control, roundCount);
+      const lostBefore = await countLost();
       const figures: Figure[] = [
         {
           name: `${fewTasks} tasks: plan of a small service`,
@@ -54,22 +59,18 @@ export async function measureScalePlan(
       for (const [name, change] of Object.entries(listChanges(serviceIds, size))) {
         const rounds: Timing[] = [];
         for (let round = 0; round < Math.min(roundCount, largeRoundsMax); round += 1)
-          rounds.push(await timePlan(control, change, `${name}-${round}`));
-        figures.push(
-          {
-            name: `${size.tasks} tasks: plan of a ${name}`,
-            unit: "ms",
-            summary: summarize(rounds.map(({ planMs }) => planMs)),
-          },
-          {
-            name: "- slowest write meanwhile",
-            unit: "ms",
-            summary: summarize(rounds.map(({ writeMs }) => writeMs)),
-          },
-        );
+          rounds.push(await timePlan(leader, control, change, `${name}-${round}`));
+        figures.push(...toFigures(`${size.tasks} tasks: plan of a ${name}`, rounds));
       }
+      const lostDuring = (await countLost()) - lostBefore;
       return [
         ...figures,
+        {
+          name: "sessions lost while the tasks started",
+          unit: "",
+          summary: summarize([lostBefore]),
+        },
+        { name: "- during the large plans", unit: "", summary: summarize([lostDuring]) },
         { name: "leadership losses", unit: "", summary: summarize([countLostLeads(world)]) },
       ];
     } finally {
@@ -77,6 +78,20 @@ export async function measureScalePlan(
       crowd.stop();
     }
   });
+}
+
+function toFigures(name: string, rounds: readonly Timing[]): readonly Figure[] {
+  const rows = [
+    [name, "planMs"],
+    ["- slowest write meanwhile", "writeMs"],
+    ["- leader's longest event loop delay", "delayMs"],
+    ["- leader's most CPU time in one turn", "cpuMs"],
+  ] as const;
+  return rows.map(([name, key]) => ({
+    name,
+    unit: "ms",
+    summary: summarize(rounds.map((round) => round[key])),
+  }));
 }
 
 function listChanges(
@@ -122,17 +137,17 @@ async function timeSmallPlans(control: Control, roundCount: number): Promise<rea
   return means;
 }
 
-interface Timing {
+interface Timing extends LongestTurn {
   readonly planMs: number;
   readonly writeMs: number;
 }
 
 async function timePlan(
+  leader: LocalNode,
   control: Control,
   change: DeepPartial<PlannedChange>,
   name: string,
 ): Promise<Timing> {
-  const start = performance.now();
   let [planMs, writeMs] = [0, 0];
   const write = async (): Promise<void> => {
     for (let number = 0; planMs === 0; number += 1) {
@@ -142,10 +157,15 @@ async function timePlan(
       await pause(betweenMs);
     }
   };
-  const planning = control.plan(change).finally(() => {
-    planMs = performance.now() - start;
+  const plan = async (): Promise<void> => {
+    const start = performance.now();
+    const { counts, partial } = await control.plan(change).finally(() => {
+      planMs = performance.now() - start;
+    });
+    say(`scale-plan: ${name}: ${JSON.stringify({ counts, partial })}`);
+  };
+  const turn = await watchTurns(leader, async () => {
+    await Promise.all([plan(), write()]);
   });
-  const [{ counts, partial }] = await Promise.all([planning, write()]);
-  say(`scale-plan: ${name}: ${JSON.stringify({ counts, partial })}`);
-  return { planMs, writeMs };
+  return { planMs, writeMs, ...turn };
 }
