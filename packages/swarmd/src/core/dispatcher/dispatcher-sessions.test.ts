@@ -219,11 +219,21 @@ describe("a manager that was stalled", () => {
     world.harness.advance(4000);
     world.register("later");
     const sessionId = world.register("unread");
-    const now = wakeLate(world, 2000);
+    const now = wakeLate(world, 3000);
     world.dispatcher.heartbeat({ nodeId: "unread", sessionId }, now);
     world.harness.advance(now + 29_000 - world.harness.now);
     const states = ["late", "later", "unread"].map((id) => world.node(id).status.state);
     expect(states).toEqual(["READY", "READY", "READY"]);
+  });
+
+  it("also grants it if the stall ends too shortly before a deadline for the agent to register", () => {
+    const world = started("node-1");
+    const { dispatcher, harness } = world;
+    world.register("node-1");
+    const now = harness.now + 13_000;
+    harness.batch((store) => world.record(dispatcher.tick(harness.view, store, now)));
+    harness.advance(now + 29_000 - harness.now);
+    expect(world.node("node-1").status.state).toBe("READY");
   });
 
   it("extends a silent node's timeout only once", () => {

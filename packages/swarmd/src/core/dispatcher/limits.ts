@@ -83,6 +83,12 @@ export const stragglerMs: Millis = 20_000;
 /** A timer that fires later than this means that the manager was stalled and has unread heartbeats. */
 export const timerLatenessMsMax: Millis = 1000;
 
+/**
+ * A stall that makes a heartbeat time out also delays the check at which that heartbeat is overdue, by 3 s or more. The
+ * stall may end before any node's deadline, and too late for the agent to register again.
+ */
+export const overdueLatenessMsMax: Millis = 2500;
+
 /** How long a node must be DOWN before its tasks are marked ORPHANED. */
 export const orphanAfterMs: Millis = 24 * 60 * 60 * 1000;
 

@@ -75,11 +75,12 @@ test("a lengthened heartbeat period extends the timeout, also after another mana
   let beatAt = 0;
   let nextBeatMs = table.recordHeartbeat("node-1", periodMs, beatAt);
   for (const _ of [1, 2, 3]) {
-    const now = (table.nextDeadline() ?? 0) + 2000;
+    const now = (table.nextDeadline() ?? 0) + 3000;
     beatAt = now - 10;
     nextBeatMs = table.recordHeartbeat("node-1", periodMs, beatAt);
     expect(table.takeExpired(now, periodMs)).toEqual([]);
   }
   expect(nextBeatMs).toBeGreaterThan(40_000);
-  expect(table.nextDeadline()).toBeGreaterThan(beatAt + nextBeatMs);
+  const wakeAt = (): number => table.nextDeadline() ?? Number.POSITIVE_INFINITY;
+  while (wakeAt() <= beatAt + nextBeatMs) expect(table.takeExpired(wakeAt(), periodMs)).toEqual([]);
 });

@@ -4,7 +4,7 @@ import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Prng } from "../lib/prng.ts";
-import type { Millis } from "../lib/time.ts";
+import { earliest, type Millis } from "../lib/time.ts";
 import type { SessionCall, StreamId } from "./effects.ts";
 import {
   gracePeriods,
@@ -15,6 +15,7 @@ import {
   heartbeatStepMsMax,
   heartbeatStepShareMax,
   heartbeatsPerSecondMax,
+  overdueLatenessMsMax,
   overduePeriods,
   overloadFactorMax,
   overloadWindowMs,
@@ -75,6 +76,8 @@ export class SessionTable {
   readonly #sessions = new Map<string, Session>();
   /** Deadlines for nodes that have a session or have not yet connected to this leader. */
   readonly #deadlines = new DeadlineQueue();
+  /** When each session's heartbeat is overdue. Nothing is done then, but a late timer reveals a stall. */
+  readonly #stallChecks = new DeadlineQueue();
   /**
    * The nodes that have not yet connected to this leader, when one last connected, and the final deadline for the rest.
    */
@@ -148,7 +151,9 @@ export class SessionTable {
     // A heartbeat read after a stall was sent during it, and its sender may have lost the session since.
     this.#deadlines.set(nodeId, Math.max(now + chosenMs * gracePeriods, this.#extendedUntil));
     const session = this.#sessions.get(nodeId);
-    if (session !== undefined) session.overdueAt = now + chosenMs * overduePeriods;
+    const overdueAt = now + chosenMs * overduePeriods;
+    if (session !== undefined) session.overdueAt = overdueAt;
+    this.#stallChecks.set(nodeId, overdueAt);
     return chosenMs;
   }
 
@@ -189,6 +194,7 @@ export class SessionTable {
     const session = this.#sessions.get(nodeId);
     this.#sessions.delete(nodeId);
     this.#deadlines.delete(nodeId);
+    this.#stallChecks.delete(nodeId);
     this.#awaited.delete(nodeId);
     this.#extended.delete(nodeId);
     return session;
@@ -206,7 +212,10 @@ export class SessionTable {
    * change, so that it is not marked DOWN while its heartbeats are still unread.
    */
   takeExpired(now: Millis, periodMs: Millis): readonly string[] {
-    const wasStalled = now - (this.#deadlines.next() ?? now) > timerLatenessMsMax;
+    const wasStalled =
+      now - (this.#deadlines.next() ?? now) > timerLatenessMsMax ||
+      now - (this.#stallChecks.next() ?? now) > overdueLatenessMsMax;
+    this.#stallChecks.takeDue(now);
     this.#overload.note(wasStalled, now);
     const due = this.#extendAwaited(this.#deadlines.takeDue(now), now);
     if (!wasStalled) return due;
@@ -242,7 +251,7 @@ export class SessionTable {
    * has a fixed cost.
    */
   nextDeadline(): Millis | undefined {
-    const next = this.#deadlines.next();
+    const next = earliest([this.#deadlines.next(), this.#stallChecks.next()]);
     return next === undefined ? undefined : Math.ceil(next / silenceStepMs) * silenceStepMs;
   }
 
