@@ -34,6 +34,7 @@ export function planOn(
   fork: StoreFork,
   changes: readonly DeepPartial<PlannedChange>[],
   now: number = testEpoch,
+  afterStep: () => void = () => undefined,
 ): { readonly plan: Outcome<PlanChangesResponse>; readonly planner: Planner } {
   const planner = new Planner(fork, { ids: createIdSource(createPrng(-1)), now, serviceIds: [] });
   const context = new SwarmWorld(createPrng(-2), () => undefined).controlContext();
@@ -41,6 +42,7 @@ export function planOn(
   const work = computePlan(planner, steps, () => false);
   for (;;) {
     const step = work.next();
+    afterStep();
     if (step.done) return { plan: step.value, planner };
   }
 }

@@ -222,7 +222,7 @@ export class Orchestrator implements Component {
   #reconcileSome(store: Batch, now: Millis, lookedAt: number): void {
     let count = lookedAt;
     for (const serviceId of this.#toReconcile) {
-      if (count > lookedAtMax) break;
+      if (count > lookedAtMax || store.isFull) break;
       this.#toReconcile.delete(serviceId);
       count += this.#reconcile(serviceId, store, now);
     }

@@ -3,11 +3,12 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { Millis } from "../lib/time.ts";
+import { batchChangesMax } from "../store/limits.ts";
 import type { Batch } from "../store/types.ts";
 import { carryOut, type PlanMeans, type ServicePlan, splitPlan } from "./service-plan.ts";
 
 /** Maximum number of a service's instances processed in one step. */
-export const stepInstancesMax = 2000;
+export const stepInstancesMax: number = batchChangesMax;
 
 /** Maximum time to wait for the previous step's commit, which another write may have superseded. */
 export const stepWaitMsMax: Millis = 1000;
@@ -62,6 +63,10 @@ export class StepwisePlans {
   tick(store: Batch, now: Millis): readonly string[] {
     const toReplan: string[] = [];
     for (const serviceId of this.#deadlines.takeDue(now)) {
+      if (store.isFull) {
+        this.#deadlines.set(serviceId, now);
+        continue;
+      }
       const open = this.#open.get(serviceId);
       if (open === undefined || store.get("service", serviceId) !== open.service) {
         toReplan.push(serviceId);

@@ -7,12 +7,11 @@ import { type Millis, toTimestamp } from "../lib/time.ts";
 import { findCopyJob, finishCopy } from "../local-data/copy-jobs.ts";
 import { changedKey, findRecord } from "../records/records.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
+import { batchChangesMax } from "../store/limits.ts";
 import type { Batch, Commit, WriteTransaction } from "../store/types.ts";
 
 /** A node is slower than the leader, which therefore always decides before a task has stopped and freed its resources. */
 const latencyMs: Millis = 100;
-/** Bounds the work between two pauses of the plan. */
-const stepTasksMax = 2000;
 
 export class IdealNodes implements Component {
   readonly name = "ideal-nodes";
@@ -44,7 +43,7 @@ export class IdealNodes implements Component {
   }
 
   tick(store: Batch, now: Millis): void {
-    for (const id of this.#steps.takeDue(now, stepTasksMax)) {
+    for (const id of this.#steps.takeDue(now, batchChangesMax)) {
       store.update((tx) => {
         const task = tx.get("task", id);
         const state = task && findNextState(task);

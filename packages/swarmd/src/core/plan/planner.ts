@@ -31,7 +31,6 @@ import { findSteadyServices } from "./find-steady.ts";
 import { IdealNodes } from "./ideal-nodes.ts";
 import { type TaskChange, TaskChanges } from "./task-changes.ts";
 
-const listedTasksMax = 1000;
 /** A plan ends when nothing has happened for this long, which covers update delays and automatic promotions. */
 const idleMsMax: Millis = 24 * 3_600_000;
 /** Shorter than an update waits for a node, so that the plan shows the task that finds none and not the rollback. */
@@ -147,14 +146,13 @@ export class Planner {
     rebalancedIds: readonly string[],
   ): Generator<void, Omit<PlanChangesResponse, "findings" | "isReviewed">> {
     const view = this.#store.view();
-    const all = (yield* this.#changes.list(view)).filter(
+    const { counts, listed } = yield* this.#changes.summarize(
+      view,
       (change) =>
         this.#isSubject(change.serviceId) &&
         !(partial && change.action === "WAIT" && change.reason === ""),
     );
-    const counts: Record<string, number> = {};
-    for (const { action } of all) counts[action] = (counts[action] ?? 0) + 1;
-    const tasks = yield* addShortfalls(all.slice(0, listedTasksMax), view, this.#steady);
+    const tasks = yield* addShortfalls(listed, view, this.#steady);
     const subjects = [...(this.#subjectIds ?? [])].flatMap((id) => view.get("service", id) ?? []);
     const skipped = rebalancedIds.flatMap((id) => {
       const service = this.#before.get("service", id);

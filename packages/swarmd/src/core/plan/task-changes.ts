@@ -6,6 +6,8 @@ import { findInstanceTasks, type Instance } from "../orchestrator/instance.ts";
 import { isPlaced } from "../orchestrator/update/task-places.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 
+const listedTasksMax = 1000;
+
 interface Place extends Instance {
   readonly serviceName: string;
 }
@@ -14,6 +16,12 @@ export interface TaskChange extends PlannedTask {
   readonly serviceId: string;
   /** For WAIT, the task that waits. */
   readonly waiting: Task | undefined;
+}
+
+export interface Summary {
+  /** By action. */
+  readonly counts: Readonly<Record<string, number>>;
+  readonly listed: readonly TaskChange[];
 }
 
 export class TaskChanges {
@@ -55,27 +63,26 @@ export class TaskChanges {
     });
   }
 
-  /** Yields after each slot, because there may be 100,000. Returns the waiting tasks first. */
-  *list(after: ReadView): Generator<void, readonly TaskChange[]> {
+  /** Counts the changes that are included, and lists the first ones. Yields after each slot, because there may be 100,000. */
+  *summarize(after: ReadView, includes: (change: TaskChange) => boolean): Generator<void, Summary> {
     for (const serviceId of this.#watchedIds) {
-      for (const task of after.find("task", { by: "service", serviceId }))
-        if (isWaiting(task)) this.#note(task, after);
+      for (const task of after.find("task", { by: "service", serviceId }).filter(isWaiting)) {
+        this.#note(task, after);
+        yield;
+      }
       yield;
     }
-    const changes: TaskChange[] = [];
+    const counts: Record<string, number> = {};
+    let listed: TaskChange[] = [];
     for (const place of this.#places.values()) {
       const change = this.#compare(place, after);
-      if (change !== undefined) changes.push(change);
+      if (change !== undefined && includes(change)) {
+        counts[change.action] = (counts[change.action] ?? 0) + 1;
+        if (listed.push(change) === 2 * listedTasksMax) listed = selectFirst(listed);
+      }
       yield;
     }
-    const rank = ({ action }: TaskChange): number => Number(action !== "WAIT");
-    return changes.sort(
-      (left, right) =>
-        rank(left) - rank(right) ||
-        compareText(left.serviceName, right.serviceName) ||
-        left.slot - right.slot ||
-        compareText(left.toNode + left.fromNode, right.toNode + right.fromNode),
-    );
+    return { counts, listed: selectFirst(listed) };
   }
 
   #compare(place: Place, after: ReadView): TaskChange | undefined {
@@ -112,6 +119,19 @@ export class TaskChanges {
       waiting,
     };
   }
+}
+
+/** Waiting tasks come first. */
+function selectFirst(changes: readonly TaskChange[]): TaskChange[] {
+  const rank = ({ action }: TaskChange): number => Number(action !== "WAIT");
+  const sorted = changes.toSorted(
+    (left, right) =>
+      rank(left) - rank(right) ||
+      compareText(left.serviceName, right.serviceName) ||
+      left.slot - right.slot ||
+      compareText(left.toNode + left.fromNode, right.toNode + right.fromNode),
+  );
+  return sorted.slice(0, listedTasksMax);
 }
 
 function findAction(old: Task | undefined, placed: Task | undefined): PlannedAction {

@@ -4,6 +4,7 @@ import type { Millis } from "../lib/time.ts";
 import type { Batch } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
 import type { Filter } from "./filter.ts";
+import type { NodeSet } from "./node-set.ts";
 import { TaskGroup } from "./task-group.ts";
 
 export class PendingGroups {
@@ -14,6 +15,8 @@ export class PendingGroups {
   readonly #untried = new Set<string>();
   /** Groups whose tasks do not have the latest explanation in their status. */
   readonly #unexplained = new Set<string>();
+  /** The tasks that have yet to get their group's explanation, by group key. */
+  readonly #explaining = new Map<string, Iterator<string>>();
   #explainAt: Millis | undefined;
 
   get taskCount(): number {
@@ -64,10 +67,15 @@ export class PendingGroups {
     this.#groups.delete(group.key);
     this.#untried.delete(group.key);
     this.#unexplained.delete(group.key);
+    this.#explaining.delete(group.key);
   }
 
-  isUntried({ key }: TaskGroup): boolean {
-    return this.#untried.has(key);
+  /** Rechecks the changed nodes for a blocked group. Returns true if one is now suitable. */
+  revise(group: TaskGroup, changed: ReadonlySet<string>, nodes: NodeSet): boolean {
+    for (const nodeId of changed) if (group.revise(nodeId, nodes.get(nodeId))) return true;
+    const isStale = changed.size > 0 && group.refreshExplanation();
+    if (isStale || this.#untried.has(group.key)) this.markUnexplained(group);
+    return false;
   }
 
   markAllTried(): void {
@@ -90,8 +98,18 @@ export class PendingGroups {
       this.#unexplained.delete(key);
       if (group?.isBlocked !== true) continue;
       group.markExplained(now);
-      for (const taskId of group.tasks.ids())
-        describeFailure(taskId, group.explanation, store, now);
+      this.#explaining.set(key, group.tasks.ids()[Symbol.iterator]());
+    }
+    for (const [key, taskIds] of this.#explaining) {
+      const explanation = this.#groups.get(key)?.explanation ?? "";
+      for (let next = taskIds.next(); !next.done; next = taskIds.next()) {
+        if (this.#groupOf.get(next.value) === key)
+          describeFailure(next.value, explanation, store, now);
+        if (!store.isFull) continue;
+        this.#explainAt = now;
+        return;
+      }
+      this.#explaining.delete(key);
     }
   }
 }

@@ -8,7 +8,7 @@ import { isClusterMember } from "@swarmkit/spec/clusters";
 import { isFenced } from "@swarmkit/spec/fencing";
 import { findServiceOf } from "@swarmkit/spec/in-force";
 import type { Millis } from "../lib/time.ts";
-import type { ReadView } from "../store/types.ts";
+import type { Batch, ReadView } from "../store/types.ts";
 import { lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
 import { fitFilter, pressureFilter, resourceFilter } from "./filters.ts";
@@ -21,7 +21,8 @@ import { imageKey } from "./task-failures.ts";
 import { failureKey, type Rejection, type TaskGroup } from "./task-group.ts";
 
 export interface GroupPlacement {
-  readonly view: ReadView;
+  /** Placement stops when the batch is full. */
+  readonly view: Batch;
   readonly now: Millis;
   readonly nodes: readonly NodeInfo[];
   /** By node ID, the service's tasks that are about to be replaced. */
@@ -32,14 +33,14 @@ export interface GroupPlacement {
   assign(taskId: string, task: Task | undefined, node: NodeInfo): boolean;
 }
 
-/** Returns the rejection of every node if tasks remain. */
+/** Returns the rejection of every node if tasks remain and the batch is not full. */
 export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonly Rejection[] {
   const spread = findSpread(group, placement.view);
   const preferred = listPreferences(group, placement, spread !== undefined);
   for (;;) {
     const granted = grant(preferred, group.filters, placement.nodes, spread);
     const rejected = fill(group, [...group.filters, ...granted], placement, spread);
-    if (granted.length === 0 || group.tasks.size === 0) return rejected;
+    if (granted.length === 0 || group.tasks.size === 0 || placement.view.isFull) return rejected;
   }
 }
 
@@ -137,6 +138,7 @@ function fill(
     onRejected: (node, position) => rejected.push({ node, position }),
   });
   for (const taskId of group.tasks.ids()) {
+    if (view.isFull) break;
     const task = view.get("task", taskId);
     const node = tree.next(strategy === "random" && task !== undefined ? seedOf(task) : 0);
     if (node === undefined) break;

@@ -83,6 +83,8 @@ export class Scheduler implements Component {
   readonly #shiftedIds = new Set<string>();
   /** Set when a moved directory's record or a label has changed, or a service or node in a swarm with rules. Any verdict may then differ. */
   #areRulesStale = false;
+  /** Whether the last pass has filled its batch. Only a tick resumes it, because commits arrive many at a time. */
+  #isCutShort = false;
   readonly #rebalancer: Rebalancer;
   /** The entries of `#preassigned` that have not been tried since they were added. */
   readonly #untriedPreassigned = new Set<string>();
@@ -118,7 +120,7 @@ export class Scheduler implements Component {
     if (this.#addresses.takeFreed()) this.#nodes.markAllChanged();
     this.#letIn(store, now);
     this.#rooms.review(store, this.#nodes);
-    if (!this.#hasWork) return;
+    if (!this.#hasWork || this.#isCutShort) return;
     if (this.#groups.taskCount - waitingBefore < massTasksMin) this.#pass(store, now);
     else this.#passAt = earliest([this.#passAt, now + massWaitMs]);
   }
@@ -336,17 +338,21 @@ export class Scheduler implements Component {
       this.#tryBound(isDue, store, now);
       const groups = this.#groups.list().filter(({ sample }) => isDue(sample));
       for (const group of groups.sort((left, right) => compareWaiting(left.tasks, right.tasks))) {
+        if (store.isFull) return;
         const isStale =
           this.#areRulesStale || group.isOutdatedBy(this.#shiftedIds, volumes.size > 0);
-        if (group.isBlocked && !isStale) this.#retryGroup(group, changed, store, now);
-        else this.#placeGroup(group, store, now);
+        if (!group.isBlocked || isStale || this.#groups.revise(group, changed, this.#nodes))
+          this.#placeGroup(group, store, now);
       }
     };
     this.#rooms.placeInTurns(store, this.#nodes, place);
     this.#groups.markAllTried();
     // The commits of this pass's assignments mark their services again.
     this.#shiftedIds.clear();
-    this.#areRulesStale = false;
+    this.#isCutShort = store.isFull;
+    // A pass that was cut short has consumed the changes, so the next one must try everything.
+    this.#areRulesStale = this.#isCutShort;
+    if (this.#isCutShort) this.#passAt = now;
     // Withdraw volumes last, so that a volume stays published if its next user is on the same node.
     for (const volumeId of volumes) withdrawVolume(volumeId, this.#volumes, store);
     this.#groups.explain(store, now);
@@ -363,6 +369,7 @@ export class Scheduler implements Component {
 
   #tryPreassigned(isDue: Turn, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
     for (const [taskId, nodeId] of [...this.#preassigned]) {
+      if (store.isFull) return;
       if (!this.#untriedPreassigned.has(taskId) && !changed.has(nodeId)) continue;
       const task = store.get("task", taskId);
       if (task !== undefined && !isDue(task)) continue;
@@ -387,6 +394,7 @@ export class Scheduler implements Component {
   /** Runs before the groups are placed, so that no task goes elsewhere while its own node can take it. */
   #tryBound(isDue: Turn, store: Batch, now: Millis): void {
     for (const taskId of [...this.#bound]) {
+      if (store.isFull) return;
       const task = store.get("task", taskId);
       if (task === undefined || !isDue(task)) continue;
       const decision = this.#chooseOwnNode(task, store, now);
@@ -428,16 +436,6 @@ export class Scheduler implements Component {
     return this.#awaited;
   }
 
-  #retryGroup(group: TaskGroup, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
-    for (const nodeId of changed) {
-      if (!group.revise(nodeId, this.#nodes.get(nodeId))) continue;
-      this.#placeGroup(group, store, now);
-      return;
-    }
-    const isStale = changed.size > 0 && group.refreshExplanation();
-    if (isStale || this.#groups.isUntried(group)) this.#groups.markUnexplained(group);
-  }
-
   #placeGroup(group: TaskGroup, store: Batch, now: Millis): void {
     const { sample } = group;
     if (sample.serviceId !== "" && store.get("service", sample.serviceId) === undefined) {
@@ -467,7 +465,7 @@ export class Scheduler implements Component {
         return isAssigned;
       },
     });
-    if (group.tasks.size === 0) return;
+    if (group.tasks.size === 0 || store.isFull) return;
     group.block(rejected);
     this.#groups.markUnexplained(group);
   }

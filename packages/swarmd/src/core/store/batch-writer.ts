@@ -6,6 +6,7 @@ import { Draft } from "./draft.ts";
 import {
   actionFramingBytesMax,
   batchBytesMax,
+  batchChangesMax,
   changesPerTransactionMax,
   requestIdBytesMax,
   transactionBytesMax,
@@ -49,6 +50,7 @@ export class BatchWriter implements Batch {
   readonly #now: Millis;
   readonly #prepared: Prepared[] = [];
   readonly #dropped: DroppedUpdate[] = [];
+  #changeCount = 0;
   #index: number;
   #draft: Draft;
   #actions: EncodedActions = { list: [], encoded: [], bytes: 0 };
@@ -58,6 +60,10 @@ export class BatchWriter implements Batch {
     this.#now = options.now;
     this.#index = options.nextIndex;
     this.#draft = new Draft(base, { index: this.#index, now: this.#now });
+  }
+
+  get isFull(): boolean {
+    return this.#changeCount >= batchChangesMax;
   }
 
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined {
@@ -77,9 +83,9 @@ export class BatchWriter implements Batch {
     this.#draft.run(change);
     const added = encodeEvents(this.#draft.events.slice(before), this.#encodeAction);
     if (added.list.length === 0) return;
-    const isFull = !hasRoom(this.#actions, added);
+    this.#changeCount += added.list.length;
     if (added.bytes + requestIdBytesMax > transactionBytesMax) this.#drop(before, added);
-    else if (isFull && before > 0) this.#moveToNextEntry(before);
+    else if (before > 0 && !hasRoom(this.#actions, added)) this.#moveToNextEntry(before);
     else append(this.#actions, added);
   }
 

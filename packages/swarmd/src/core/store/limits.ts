@@ -1,6 +1,9 @@
 /** The number of changes after which a batch starts a new Raft entry, as in SwarmKit. */
 export const changesPerTransactionMax = 200;
 
+/** The number of changes at which a batch is full. Writing them takes about 50 ms. */
+export const batchChangesMax = 2000;
+
 /** The maximum size of an entry (an encoded `InternalRaftRequest`) that SwarmKit peers accept. */
 export const transactionBytesMax: number = 1.5 * 1024 * 1024;
 

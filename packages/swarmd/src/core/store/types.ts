@@ -36,6 +36,11 @@ export interface WriteTransaction extends ReadView {
 export interface Batch extends ReadView {
   /** Makes one atomic change. Consecutive changes may share a Raft entry (up to 200 changes or 1.125 MiB). */
   update(change: (transaction: WriteTransaction) => void): void;
+  /**
+   * Whether the batch has as many changes as one turn of the event loop should make. It accepts more, but work that grows
+   * with the number of tasks must stop here and resume in the next tick.
+   */
+  readonly isFull: boolean;
 }
 
 /** A change to one object in a commit. Only updates have `old`. */

@@ -6,6 +6,7 @@ import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
 import { holdsLease } from "../../records/slot-leases.ts";
+import { batchChangesMax } from "../../store/limits.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
 import { isStopping, mustConfirmStop } from "../task-health.ts";
@@ -78,10 +79,10 @@ export class DelayedStarts {
     }
   }
 
-  /** Removes and returns the starts that are due. */
+  /** Removes and returns the starts that are due, at most a batch of them. */
   takeReady(view: ReadView, now: Millis): readonly DelayedStart[] {
     const ready: DelayedStart[] = [];
-    for (const taskId of this.#deadlines.takeDue(now)) {
+    for (const taskId of this.#deadlines.takeDue(now, batchChangesMax)) {
       const pending = this.#pending.get(taskId);
       if (pending === undefined) continue;
       const task = view.get("task", taskId);

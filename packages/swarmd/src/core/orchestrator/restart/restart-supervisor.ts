@@ -237,7 +237,7 @@ export class RestartSupervisor {
   /** Starts the tasks that are due. */
   tick(store: Batch, now: Millis): void {
     // Loop, because a start can turn into a restart with no delay, which is due immediately.
-    for (;;) {
+    while (!store.isFull) {
       const ready = this.#starts.takeReady(store, now);
       if (ready.length === 0) return;
       for (const start of ready) {

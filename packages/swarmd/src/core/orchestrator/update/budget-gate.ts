@@ -51,6 +51,12 @@ export class BudgetGate {
     if (this.#slots.hasQueued && this.#hasRoom) this.dueAt = now;
   }
 
+  /** Called when the caller abandons an admission, which then starts over in the next tick. */
+  postpone(now: Millis): void {
+    this.dueAt = now;
+    this.#hasSearched = false;
+  }
+
   /**
    * Yields the slots to begin, each of which the caller must begin before it takes the next. Replicas that are down go
    * first and all at once: that costs nothing, and the new version may need several peers to become healthy.

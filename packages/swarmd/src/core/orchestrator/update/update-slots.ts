@@ -35,7 +35,7 @@ export class UpdateSlots {
   readonly #queue: Slot[] = [];
   #next = 0;
   /** Queued slots whose tasks are unscheduled. They are replaced first, all at once. */
-  #unplaced: Slot[] = [];
+  readonly #unplaced = new Set<Slot>();
   #inWorkCount = 0;
   #waitingCount = 0;
   /** When to check each in-progress slot: at the end of its delay, or when its task times out. */
@@ -69,13 +69,19 @@ export class UpdateSlots {
   enqueue(instance: Instance, isPlaced: boolean): void {
     const slot = this.add(instance);
     if (isPlaced) this.#queue.push(slot);
-    else this.#unplaced.push(slot);
+    else this.#unplaced.add(slot);
   }
 
-  takeUnplaced(): readonly Slot[] {
-    const slots = this.#unplaced;
-    this.#unplaced = [];
-    return slots;
+  get hasUnplaced(): boolean {
+    return this.#unplaced.size > 0;
+  }
+
+  /** Removes each slot as it is yielded. */
+  *takeUnplaced(): Generator<Slot> {
+    for (const slot of this.#unplaced) {
+      this.#unplaced.delete(slot);
+      yield slot;
+    }
   }
 
   /** Moves a slot from the unscheduled list to the normal queue, because its task has since been scheduled. */

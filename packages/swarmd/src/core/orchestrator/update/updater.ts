@@ -89,6 +89,8 @@ export class Updater {
   /** With safe updates, when the last new task started. Its proof counts toward the final monitor period. */
   #lastStartAt: Millis | undefined;
   #monitorUntil: Millis | undefined;
+  /** Set when a full batch has kept slots from beginning. */
+  #resumeAt: Millis | undefined;
   /** Set until a safe update may begin. */
   #dependencies: DependencyWait | undefined;
   #isOver = false;
@@ -156,6 +158,7 @@ export class Updater {
 
   /** Advances the update as far as possible. */
   run(store: Batch, now: Millis): void {
+    this.#resumeAt = undefined;
     if (this.#isHeldBack(store, now)) return;
     const service = this.#findService(store);
     if (service === undefined) {
@@ -169,9 +172,10 @@ export class Updater {
     this.#gate?.request(now);
     for (const slot of this.#gate ? [] : this.#slots.listQueued()) {
       // A slot may fail as soon as it is started.
-      if (this.#isOver || this.#slots.inWorkCount >= this.#plan.parallelism) break;
+      if (this.#isOver || this.#slots.inWorkCount >= this.#plan.parallelism || store.isFull) break;
       this.#begin(world, slot);
     }
+    if (store.isFull) this.#resumeAt = now;
     this.#conclude(store, now);
   }
 
@@ -196,6 +200,10 @@ export class Updater {
     for (const slot of [...gate.stalled]) this.#look(world, slot);
     for (const slot of gate.admit(world, isRecheck)) {
       if (this.#isOver) return;
+      if (store.isFull) {
+        gate.postpone(now);
+        return;
+      }
       this.#begin(world, slot);
     }
     store.update((transaction) => {
@@ -208,8 +216,8 @@ export class Updater {
   /** Completes the update once all slots are done and the monitor period has passed. */
   #conclude(store: Batch, now: Millis): void {
     if (this.#isOver) return;
-    const { hasQueued, inWorkCount, waitingCount } = this.#slots;
-    if (hasQueued || inWorkCount > 0 || (waitingCount > 0 && !this.#hasRun)) {
+    const { hasQueued, hasUnplaced, inWorkCount, waitingCount } = this.#slots;
+    if (hasQueued || hasUnplaced || inWorkCount > 0 || (waitingCount > 0 && !this.#hasRun)) {
       this.#monitorUntil = undefined;
       return;
     }
@@ -237,7 +245,12 @@ export class Updater {
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#slots.nextDeadline(), this.#monitorUntil, this.#dependencies?.dueAt]);
+    return earliest([
+      this.#slots.nextDeadline(),
+      this.#monitorUntil,
+      this.#resumeAt,
+      this.#dependencies?.dueAt,
+    ]);
   }
 
   #isHeldBack(store: Batch, now: Millis): boolean {
@@ -276,14 +289,15 @@ export class Updater {
 
   #beginUnplaced(world: World): void {
     const { store, service } = world;
+    if (store.isFull) return;
     for (const slot of this.#slots.takeUnplaced()) {
-      if (this.#isOver) return;
       const standing = this.#restarts.findStanding(
         findInstanceTasks(store, slot.instance),
         service,
       );
       if (standing.some(isPlaced)) this.#slots.requeue(slot);
       else this.#begin(world, slot);
+      if (this.#isOver || store.isFull) return;
     }
   }
 

@@ -1,7 +1,6 @@
 // Runs the core's handlers on the replicated store. A "not-leader" refusal means that nothing was done and another
 // manager must be tried.
 
-import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
 import type {
   CheckChangesRequest,
@@ -46,6 +45,7 @@ import type {
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { localPrincipal, type Principal } from "../../../core/model/principal.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
+import { runInSlices, takeTurn } from "../../base/take-turn.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
 import {
@@ -159,15 +159,9 @@ export class ControlApi {
     const { changes, refusals } = tried.value;
     const facts = await this.factsFor(changes, factsOf(request, principal));
     // The nodes may have reported meanwhile.
-    const review = reviewInSteps(this.#options.store.view(), changes, facts);
-    for (;;) {
-      const step = review.next();
-      if (step.done) {
-        const all = refusals.length > 0 ? refusals : toRefusals(request, step.value);
-        return succeed({ refusals: all, findings: step.value, isReviewed: true });
-      }
-      await setImmediate();
-    }
+    const findings = await runInSlices(reviewInSteps(this.#options.store.view(), changes, facts));
+    const all = refusals.length > 0 ? refusals : toRefusals(request, findings);
+    return succeed({ refusals: all, findings, isReviewed: true });
   }
 
   /**
@@ -187,7 +181,7 @@ export class ControlApi {
     const refusals: RefusedChange[] = [];
     const problems: string[] = [];
     for (const [index, given] of planned.entries()) {
-      if ((index + 1) % changesPerTurn === 0) await setImmediate();
+      if ((index + 1) % changesPerTurn === 0) await takeTurn();
       const denied = scope
         ? scratch.value((view) => checkChangeAccess(given, { ...scope, view }))
         : [];

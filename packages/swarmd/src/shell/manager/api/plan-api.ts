@@ -1,5 +1,4 @@
 // Runs plans on the leader, in slices, so that Raft and the nodes are served in between.
-import { setImmediate } from "node:timers/promises";
 import type { PlanChangesRequest, PlanChangesResponse } from "@swarmkit/proto/types";
 import { isRestricted } from "../../../core/access/write-rules.ts";
 import { factsOf } from "../../../core/control/admission.ts";
@@ -9,13 +8,12 @@ import type { Principal } from "../../../core/model/principal.ts";
 import { computePlan, type PlanStep } from "../../../core/plan/plan-request.ts";
 import { Planner } from "../../../core/plan/planner.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause } from "../../base/pause.ts";
+import { runInSlices } from "../../base/take-turn.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { type ControlApi, checkChangeCount } from "./control-api.ts";
 
 /** Each plan holds its own copy of the components' state, which is large in a large swarm. */
 const plansMax = 2;
-const sliceMs: Millis = 10;
 /** A rolling update of thousands of tasks takes longer than a user would wait, and gets a partial plan. */
 const planMsMax: Millis = 20_000;
 
@@ -73,24 +71,6 @@ export class PlanApi {
       () => clock.now() >= deadline,
       facts,
     );
-    return (await runInSlices(work, clock, signal)) ?? refuse("aborted", "the plan was canceled");
+    return (await runInSlices(work, signal)) ?? refuse("aborted", "the plan was canceled");
   }
-}
-
-/** Returns undefined if the signal is aborted first. */
-export async function runInSlices<T>(
-  work: Generator<void, T>,
-  clock: Clock,
-  signal: AbortSignal,
-): Promise<T | undefined> {
-  while (!signal.aborted) {
-    const begunAt = clock.now();
-    let step = work.next();
-    while (!step.done && clock.now() - begunAt < sliceMs) step = work.next();
-    if (step.done) return step.value;
-    const tookMs = clock.now() - begunAt;
-    // One turn of the event loop would not make up for a step that has scanned all tasks.
-    await (tookMs > 5 * sliceMs ? pause(clock, tookMs, signal) : setImmediate());
-  }
-  return undefined;
 }

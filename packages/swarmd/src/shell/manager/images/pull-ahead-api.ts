@@ -21,8 +21,8 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
+import { runInSlices } from "../../base/take-turn.ts";
 import type { ControlApi } from "../api/control-api.ts";
-import { runInSlices } from "../api/plan-api.ts";
 import { JobRunner } from "../leader/job-runner.ts";
 import type { CallNode } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -118,11 +118,7 @@ export class PullAheadApi {
     const now = clock.now();
     const isOverdue = (): boolean => clock.now() >= now + predictionMsMax;
     try {
-      return await runInSlices(
-        predictPulls(fork.value, { ids, now, steps, isOverdue }),
-        clock,
-        signal,
-      );
+      return await runInSlices(predictPulls(fork.value, { ids, now, steps, isOverdue }), signal);
     } catch (error) {
       // The plan has run on a copy, so a violated invariant has damaged nothing.
       log.warn("cannot predict which images the nodes will need", { error: messageOf(error) });

@@ -19,8 +19,8 @@ import { Planner } from "../../../core/plan/planner.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { runInSlices } from "../../base/take-turn.ts";
 import type { SecurityConfig } from "../../identity/security-config.ts";
-import { runInSlices } from "../api/plan-api.ts";
 import { type CallNode, isModifiedCopy, NodeVolumes } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { runProvider } from "./run-provider.ts";
@@ -115,7 +115,7 @@ export class NodeGroupApi {
     const fork = await store.fork();
     if (!fork.ok) return { error: fork.message };
     const planner = new Planner(fork.value, { ids, now: clock.now(), serviceIds: [] });
-    const names = await runInSlices(planCapacity(planner, job), clock, signal);
+    const names = await runInSlices(planCapacity(planner, job), signal);
     return names === undefined ? { error: "the dry run took too long" } : { names };
   }
 }
