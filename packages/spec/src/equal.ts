@@ -11,10 +11,14 @@ export function isEqual(left: unknown, right: unknown): boolean {
     return left instanceof Uint8Array && right instanceof Uint8Array && isEqualBytes(left, right);
   }
   if (Array.isArray(left) || Array.isArray(right)) {
-    if (!Array.isArray(left) || !Array.isArray(right) || left.length !== right.length) return false;
-    return left.every((item, position) => isEqual(item, right[position]));
+    return Array.isArray(left) && Array.isArray(right) && isEqualList(left, right);
   }
   return isEqualRecord(left as Record<string, unknown>, right as Record<string, unknown>);
+}
+
+/** A closure in `isEqual` itself would make V8 allocate its context in every call. */
+function isEqualList(left: readonly unknown[], right: readonly unknown[]): boolean {
+  return left.length === right.length && left.every((item, at) => isEqual(item, right[at]));
 }
 
 function isEqualBytes(left: Uint8Array, right: Uint8Array): boolean {

@@ -53,6 +53,7 @@ export function findIdentity(state: SwarmState, spec: ServiceSpec, slot: number)
 /** An identity belongs to its data, so a new service that mounts the data of a removed one continues that one's record. */
 export function findIdentityKey(state: SwarmState, spec: ServiceSpec, slot: number): string {
   const key = slotKey(spec.annotations.name, slot);
+  if (!spec.task.container?.mounts.length) return key;
   const own = findRecord(state, identityRecords, key);
   const isInUse = ({ serviceIds }: Identity): boolean =>
     serviceIds.some((id) => state.get("service", id));

@@ -57,7 +57,8 @@ export function findStackHome(state: SwarmState, user: DirectoryUser): StackHome
 
 /** Returns the mounts of the host paths that hold data, the project's files, or files that a protected replica or global task reads. */
 export function listDirectoryMounts(state: SwarmState, user: DirectoryUser): readonly Mount[] {
-  const mounts = user.spec.container?.mounts.filter((it) => isDataPath(hostPathOf(it))) ?? [];
+  if (!user.spec.container?.mounts.length) return [];
+  const mounts = user.spec.container.mounts.filter((it) => isDataPath(hostPathOf(it)));
   const spec = state.get("service", user.serviceId)?.spec;
   const isLasting = user.slot > 0 || (spec !== undefined && isGlobal(spec));
   const isRecorded = (read: Mount): boolean =>
@@ -207,6 +208,7 @@ function findDecidingDirectory(
   state: SwarmState,
   user: DirectoryUser,
 ): DirectoryRecord | undefined {
+  if (!user.spec.container?.mounts.length) return undefined;
   const all = listDirectoryMounts(state, user).flatMap(
     (it) => findDirectory(state, user, hostPathOf(it)) ?? [],
   );

@@ -119,7 +119,8 @@ export function listDataMounts(
   spec: Pick<ServiceSpec, "annotations" | "task">,
   isProtected = false,
 ): readonly Mount[] {
-  const mounts = spec.task.container?.mounts ?? [];
+  const mounts = spec.task.container?.mounts;
+  if (!mounts?.length) return [];
   const local = mounts.filter(
     (it) => isLocalData(it, isProtected) && roleOf(spec, it) !== "scratch",
   );
@@ -131,6 +132,7 @@ export function hasStickyVolumes(spec: ServiceSpec, cluster?: ClusterSpec): bool
   if (spec.replicated === undefined) return false;
   if (readLabel(spec.annotations.labels, stickyVolumesPolicy.label))
     return readPolicy(stickyVolumesPolicy, spec);
+  if (!spec.task.container?.mounts.length) return false;
   const isProtected = readSetting(protectDataRow, spec, cluster);
   const mounts = listDataMounts(spec, isProtected);
   if (mounts.length === 0) return false;

@@ -129,6 +129,7 @@ export function toPolicyLabel<T>({ default: standard, label, type }: Policy<T>, 
 
 /** Whether the policy has a value other than its default. */
 export function isPolicySet(policy: Policy, spec: Labeled): boolean {
+  if (readLabel(spec.annotations.labels, policy.label) === undefined) return false;
   return policy.label in toPolicyLabel(policy, readPolicy(policy, spec));
 }
 

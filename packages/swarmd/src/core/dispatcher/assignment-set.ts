@@ -6,9 +6,11 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { listLoans } from "@swarmkit/spec/loans";
 import { claimMounts } from "../local-data/mount-claims.ts";
 import { expandKnownPaths } from "../local-data/templated-paths.ts";
 import { isUnsupportedPod } from "../model/unsupported-pod.ts";
+import { hasMounts } from "../model/volume-sources.ts";
 import { guardDirectories } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
@@ -112,6 +114,7 @@ export class AssignmentSet {
     const removed: Assignment[] = [];
     const released: Assignment[] = [];
     const node = view.get("node", this.#nodeId);
+    const loans = listLoans(view);
     const tasks = [...this.#noted].sort().map((id) => {
       const task = view.get("task", id);
       return { id, task: task && isUnsupportedPod(task, node) ? undefined : task };
@@ -123,8 +126,7 @@ export class AssignmentSet {
       const sent = this.#sent.get(task.id);
       if (sent !== undefined && !isWorthSending(sent, task)) continue;
       this.#sent.set(task.id, task);
-      const guarded = guardDirectories(view, expandKnownPaths(view, task));
-      const claimed = withLentDirectories(view, claimMounts(view, guarded), node);
+      const claimed = withLentDirectories(view, loans, withClaims(view, task), node);
       updated.push({ task: applyIdentity(view, claimed, node) });
       const isFirst = sent === undefined && !isTerminal(task.status.state);
       if (isFirst) needed.push(...this.#dependencies.take(task.id, referencesOf(task), view));
@@ -145,6 +147,11 @@ export class AssignmentSet {
       ...released.map((assignment) => toChange("REMOVE", assignment)),
     ];
   }
+}
+
+function withClaims(view: ReadView, task: Task): Task {
+  if (!hasMounts(task)) return task;
+  return claimMounts(view, guardDirectories(view, expandKnownPaths(view, task)));
 }
 
 function toChange(

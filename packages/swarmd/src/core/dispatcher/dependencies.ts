@@ -75,8 +75,9 @@ export class Dependencies {
 
 /** Returns the existing secrets that the task's spec references. */
 export function secretsOf(task: Task, view: ReadView): readonly Secret[] {
-  const ids = referencesOf(task).flatMap(({ table, id }) => (table === "secret" ? [id] : []));
-  return ids.map((id) => view.get("secret", id)).filter((secret) => secret !== undefined);
+  return referencesOf(task).flatMap(
+    ({ table, id }) => (table === "secret" && view.get(table, id)) || [],
+  );
 }
 
 /** Returns the secrets and configs that the task's spec references, without duplicates. */

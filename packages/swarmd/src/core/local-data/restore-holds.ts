@@ -86,7 +86,7 @@ export class RestoreHolds {
 
   /** Returns why the task must not use its data on the node, which is by default the one that has the data. */
   explainData(view: ReadView, user: VolumeUser, nodeId?: string): string | undefined {
-    return findHold(view, this.#holds, user, nodeId)?.reason;
+    return this.#holds.length === 0 ? undefined : findHold(view, this.#holds, user, nodeId)?.reason;
   }
 }
 
@@ -109,7 +109,7 @@ function findHold(
   user: VolumeUser,
   nodeId?: string,
 ): HeldData | undefined {
-  const mounted = holds.length === 0 ? [] : listMounted(user);
+  const mounted = listMounted(user);
   return holds.find((held) => {
     const used = mounted.filter((it) => mountsData(it, held));
     if (used.length === 0) return false;

@@ -83,6 +83,7 @@ export class Budget {
       let isKnownFull: boolean | undefined;
       const isFull: IsFull = (task) => (isKnownFull ??= fillsAllNodes(view, all, task));
       for (const tasks of Map.groupBy(all, ({ slot }) => slot).values()) {
+        if (!isOnTrial && isUndisturbed(view, tasks)) continue;
         const provenAt = findProvenTime(view, tasks, plan, isOnTrial, now);
         if (provenAt > now) this.changesAt = earliest([this.changesAt, provenAt]);
         const claim = findClaim(view, member, tasks, provenAt > now, isFull);
@@ -239,6 +240,13 @@ function toStoppedTask(service: Service): Task {
 
 function keyOf({ serviceId, slot }: Pick<Instance, "serviceId" | "slot">): string {
   return instanceKey({ serviceId, slot, nodeId: "" });
+}
+
+/** A shortcut for almost every slot of a large service: its only task serves, and has not moved. */
+function isUndisturbed(view: ReadView, tasks: readonly Task[]): boolean {
+  const task = tasks.length === 1 ? tasks[0] : undefined;
+  if (task === undefined || moveMarkerOf(task) !== undefined) return false;
+  return isWanted(task) && takesTraffic(view, task) && !isSilent(view, task);
 }
 
 /** A task that follows a move or a failure, or is on trial, counts as available only after the monitor period. */

@@ -43,10 +43,15 @@ test("every task that finds no node gets the reason, in steps", () => {
   expect(tasks.filter(({ status }) => status.err === "")).toHaveLength(1);
 });
 
-test.each(["STOP_FIRST", "START_FIRST"] as const)("a %s update of all replicas at once proceeds in steps", (order) => {
-  const spec = aSpec({ update: { parallelism: 0, order } });
-  const change = { updateService: { serviceId: "service-0", spec } };
-  const { tasks } = planInSteps([{ replicated: { replicas } }], change);
-  const states = new Set(tasks.map(({ spec, status }) => `${spec.container?.image} ${status.state}`));
-  expect([tasks.length, ...states]).toEqual([replicas, "new RUNNING"]);
-});
+test.each(["STOP_FIRST", "START_FIRST"] as const)(
+  "a %s update of all replicas at once proceeds in steps",
+  (order) => {
+    const spec = aSpec({ update: { parallelism: 0, order } });
+    const change = { updateService: { serviceId: "service-0", spec } };
+    const { tasks } = planInSteps([{ replicated: { replicas } }], change);
+    const states = new Set(
+      tasks.map(({ spec, status }) => `${spec.container?.image} ${status.state}`),
+    );
+    expect([tasks.length, ...states]).toEqual([replicas, "new RUNNING"]);
+  },
+);

@@ -13,7 +13,7 @@ import { pressuresOf } from "@swarmkit/spec/local-data";
 import { diagnoses } from "@swarmkit/spec/placement";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import { hostPorts } from "../model/host-ports.ts";
-import { clusterMounts } from "../model/volume-sources.ts";
+import { clusterMounts, hasMounts } from "../model/volume-sources.ts";
 import { listOutdatedDirectories, listPathVerdicts } from "../records/directories.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -93,6 +93,7 @@ export const pressureFilter: Filter = {
 
 /** These depend on records, so they are rebuilt for each attempt. */
 export function directoryFilters(task: Task, view: ReadView): readonly Filter[] {
+  if (!hasMounts(task)) return [];
   const outdated = listOutdatedDirectories(view, task).map(
     ({ hostname, name, successor }): Filter => ({
       isStatic: true,

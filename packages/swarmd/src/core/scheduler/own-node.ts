@@ -48,6 +48,7 @@ import type { Millis } from "../lib/time.ts";
 import { unreportedMessage } from "../local-data/forgotten-copies.ts";
 import { listEarlierWriters } from "../local-data/predecessors.ts";
 import { hostOf } from "../model/engine-support.ts";
+import { hasMounts } from "../model/volume-sources.ts";
 import { listPathVerdicts } from "../records/directories.ts";
 import { listRecords } from "../records/records.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
@@ -84,7 +85,7 @@ export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
     findSharedNode(task, view) !== undefined ||
     findKeptNodeId(view, service, task.slot) !== undefined ||
     listLaterData(view, service.spec.annotations.name).length > 0 ||
-    listPathVerdicts(view, task).length > 0
+    (hasMounts(task) && listPathVerdicts(view, task).length > 0)
   );
 }
 
@@ -92,7 +93,7 @@ export function mayHaveOwnNode(task: Task, view: ReadView): boolean {
 export function affectsOwnNodes(event: StoreEvent): boolean {
   if (event.table !== "task") return ["service", "resource", "cluster"].includes(event.table);
   const { nodeId, spec } = event.kind === "update" ? event.old : event.object;
-  return nodeId === "" && (spec.container?.mounts.length ?? 0) > 0;
+  return nodeId === "" && hasMounts({ spec });
 }
 
 export function chooseOwnNode(

@@ -1,18 +1,20 @@
 // A change needs no consent to unmount what a waiting task has yet to write. That task must then not start ahead of the
 // update that replaces it, however long that is paused or held, or the replica would write files and lose them.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTaskDirty, isUpdatePaused, mayBeRunning } from "@swarmkit/spec";
 import { bindingsOf, protectsData } from "@swarmkit/spec/data-model";
 import { isPinned } from "@swarmkit/spec/in-force";
 import { toMs } from "@swarmkit/spec/text";
 import { statusTime } from "../model/task-time.ts";
+import { hasMounts } from "../model/volume-sources.ts";
 import type { ReadView } from "../store/types.ts";
 
 const reason = "waits to be replaced, because the update removes one of its mounts";
 
 /** Returns why the task must not be assigned. Only a change of its service can release it. */
 export function explainSuperseded(task: Task, view: ReadView): string | undefined {
-  const service = view.get("service", task.serviceId);
+  const service = hasMounts(task) ? view.get("service", task.serviceId) : undefined;
   if (service === undefined || task.jobIteration !== undefined) return undefined;
   const kept = service.spec.task.container?.mounts ?? [];
   const dropped = (task.spec.container?.mounts ?? []).filter(

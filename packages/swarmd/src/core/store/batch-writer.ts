@@ -81,8 +81,8 @@ export class BatchWriter implements Batch {
   update(change: (transaction: WriteTransaction) => void): void {
     const before = this.#actions.list.length;
     this.#draft.run(change);
+    if (this.#draft.events.length === before) return;
     const added = encodeEvents(this.#draft.events.slice(before), this.#encodeAction);
-    if (added.list.length === 0) return;
     this.#changeCount += added.list.length;
     if (added.bytes + requestIdBytesMax > transactionBytesMax) this.#drop(before, added);
     else if (before > 0 && !hasRoom(this.#actions, added)) this.#moveToNextEntry(before);

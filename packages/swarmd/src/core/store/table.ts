@@ -13,6 +13,13 @@ import type { Query, TableName, Tables } from "./types.ts";
 /** Maps `KEY\0ID` to an object's row. */
 type Index = OrderedMap<number>;
 
+interface KeyIndex<Stored> {
+  /** The `by` of the query that the index serves. */
+  readonly name: string;
+  readonly keyOf: (object: Stored) => string;
+  readonly entries: Index;
+}
+
 /** A linked list of free rows, most recently freed first. */
 type FreeRows = { readonly row: number; readonly next: FreeRows } | undefined;
 
@@ -21,7 +28,7 @@ interface Parts<T extends TableName> {
   readonly ids: OrderedMap<number>;
   /** Undefined if names are found by a full scan. */
   readonly names: Index | undefined;
-  readonly indexes: ReadonlyMap<string, Index>;
+  readonly indexes: readonly KeyIndex<Tables[T]>[];
   readonly knownRows: Map<string, number>;
   readonly rowCount: number;
   readonly freeRows: FreeRows;
@@ -50,7 +57,7 @@ export class Table<T extends TableName> {
   readonly #rows: Rows<Tables[T]>;
   readonly #ids: OrderedMap<number>;
   readonly #names: Index | undefined;
-  readonly #indexes: ReadonlyMap<string, Index>;
+  readonly #indexes: readonly KeyIndex<Tables[T]>[];
   /**
    * A cache of rows by object ID, which is faster than `#ids`. It is shared by all clones, so an entry may come from
    * another clone and must be verified.
@@ -79,8 +86,11 @@ export class Table<T extends TableName> {
   }
 
   static create<T extends TableName>(schema: TableSchema<T>): Table<T> {
-    const indexes = new Map<string, Index>();
-    for (const name of Object.keys(schema.indexes)) indexes.set(name, createOrderedMap());
+    const indexes = Object.entries(schema.indexes).map(([name, keyOf]) => ({
+      name,
+      keyOf,
+      entries: createOrderedMap<number>(),
+    }));
     return new Table(schema, {
       rows: new Rows(),
       ids: createOrderedMap(),
@@ -103,13 +113,11 @@ export class Table<T extends TableName> {
     }
     const rows = new Rows<Tables[T]>();
     for (const [row, object] of kept.entries()) rows.set(row, object);
-    const indexes = new Map<string, Index>();
-    for (const [name, keyOf] of Object.entries(schema.indexes)) {
-      indexes.set(
-        name,
-        loadIndex(kept, (object) => keyOf(object) || undefined),
-      );
-    }
+    const indexes = Object.entries(schema.indexes).map(([name, keyOf]) => ({
+      name,
+      keyOf,
+      entries: loadIndex(kept, (object) => keyOf(object) || undefined),
+    }));
     const nameKeyOf = (object: Tables[T]): string | undefined => toOptionalKey(schema.name(object));
     return new Table(schema, {
       rows,
@@ -123,8 +131,11 @@ export class Table<T extends TableName> {
   }
 
   clone(): Table<T> {
-    const indexes = new Map<string, Index>();
-    for (const [name, index] of this.#indexes) indexes.set(name, index.clone());
+    const indexes = this.#indexes.map(({ name, keyOf, entries }) => ({
+      name,
+      keyOf,
+      entries: entries.clone(),
+    }));
     return new Table(this.#schema, {
       rows: this.#rows.clone(),
       ids: this.#ids.clone(),
@@ -175,7 +186,7 @@ export class Table<T extends TableName> {
         );
       default: {
         const { index, key } = toIndexLookup(selection);
-        const entries = this.#indexes.get(index);
+        const entries = this.#indexes.find(({ name }) => name === index)?.entries;
         if (entries !== undefined && key !== "") return this.#findByKey(entries, key);
         const keyOf = this.#schema.indexes[index] ?? this.#schema.scanned?.[index];
         if (keyOf === undefined) return [];
@@ -314,11 +325,9 @@ export class Table<T extends TableName> {
   }
 
   #refile(place: Place, old: Tables[T] | undefined, object: Tables[T] | undefined): void {
-    for (const [name, index] of this.#indexes) {
-      const keyOf = this.#schema.indexes[name];
-      if (keyOf === undefined) continue;
+    for (const { keyOf, entries } of this.#indexes) {
       const oldKey = (old && keyOf(old)) || undefined;
-      this.#reindex(index, place, oldKey, (object && keyOf(object)) || undefined);
+      this.#reindex(entries, place, oldKey, (object && keyOf(object)) || undefined);
     }
   }
 

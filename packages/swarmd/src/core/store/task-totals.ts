@@ -44,6 +44,8 @@ export class TaskTotals {
   observe(events: readonly StoreEvent[]): void {
     for (const event of events) {
       if (event.table !== "task") continue;
+      // Most updates concern tasks that are starting or stopping, and change no total.
+      if (event.kind === "update" && isOther(event.old) && isOther(event.object)) continue;
       this.#count(event.object, event.kind === "remove" ? -1 : 1);
       if (event.kind === "update") this.#count(event.old, -1);
     }
@@ -83,6 +85,10 @@ export function classifyTask(task: Task): Kind {
   const heldCount =
     task.volumes.length + task.assignedGenericResources.length + hostPorts(task).length;
   return heldCount === 0 && task.specVersion !== undefined ? "running" : "other";
+}
+
+function isOther(task: Task): boolean {
+  return classifyTask(task) === "other";
 }
 
 export function addLoad(nodes: Map<string, NodeLoad>, task: Task, sign: Sign): void {

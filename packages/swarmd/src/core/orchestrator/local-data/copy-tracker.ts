@@ -15,6 +15,7 @@ import { type CopyRecord, copyRecords, isUnusedCopy } from "@swarmkit/spec/recor
 import { findResources, listRecordsOn } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../../lib/time.ts";
 import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
+import { hasMounts } from "../../model/volume-sources.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
 import { enforceCopies } from "./enforce-copies.ts";
@@ -38,7 +39,8 @@ export class CopyTracker implements Component {
   handle({ events }: Commit, store: Batch, now: Millis): void {
     let names: Set<string> | undefined;
     for (const event of events) {
-      if (event.table === "task" && event.kind === "update") followTask(store, event.object);
+      if (event.table === "task" && event.kind === "update" && hasMounts(event.object))
+        followTask(store, event.object);
       returnToFiles(store, event, now);
       followDirectories(store, event, now);
       if (

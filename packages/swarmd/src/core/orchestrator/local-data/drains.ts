@@ -48,6 +48,7 @@ export class Drains {
       else if (this.#awaited.delete(id)) this.#ended.add(id);
       for (const nodeId of this.#awaitingHost) this.#deadlines.set(nodeId, now);
     }
+    if (this.#awaited.size === 0) return;
     for (const [nodeId, serviceIds] of this.#awaited) {
       if (concerns(event, nodeId, serviceIds)) this.#deadlines.set(nodeId, now);
     }

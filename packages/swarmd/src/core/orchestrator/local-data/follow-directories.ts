@@ -10,11 +10,13 @@ import {
 } from "@swarmkit/spec/directories";
 import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../lib/time.ts";
+import { hasMounts } from "../../model/volume-sources.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import { rejectOnOtherCopy } from "./enforce-copies.ts";
 
 /** A user that cannot follow waits. */
 export function followDirectories(store: Batch, event: StoreEvent, now: Millis): void {
+  if (event.table === "task" && !hasMounts(event.object)) return;
   for (const record of listAffected(store, event))
     for (const { binding, task: left } of listLeftUsers(store, record)) {
       const task = store.get("task", left.id);

@@ -37,6 +37,7 @@ import {
 import { hasStopped, unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { expandPaths } from "../../local-data/templated-paths.ts";
 import { compareByCreation } from "../../model/task-time.ts";
+import { hasMounts } from "../../model/volume-sources.ts";
 import { forgetScratchDirectories, recordDirectories } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import { changesReplaceAfter, recordDataNode } from "../../records/slot-data.ts";
@@ -67,7 +68,7 @@ export class SlotRecorder implements Component {
         const isOver = service === undefined || event.object.status.state === "SHUTDOWN";
         if (isOver && compareTaskStates(event.old.status.state, "RUNNING") < 0)
           recordFirstDirectories(store, event.object);
-        if (hasStarted(event.object) && !hasStarted(event.old))
+        if (hasMounts(event.object) && hasStarted(event.object) && !hasStarted(event.old))
           forgetScratchDirectories(store, expandPaths(store, event.object));
       } else if (event.table === "task" && event.kind === "remove") {
         forgetRemoteWriter(store, event.object);
@@ -91,7 +92,8 @@ export class SlotRecorder implements Component {
 }
 
 function recordService(store: Batch, service: Service): void {
-  const mayHaveData = ({ spec }: Service): boolean => tracksSlots(store, spec) || hasMounts(spec);
+  const mayHaveData = ({ spec }: Service): boolean =>
+    tracksSlots(store, spec) || hasMounts({ spec: spec.task });
   if (!listVersions(store, service).some(mayHaveData)) return;
   for (const task of store.find("task", { by: "service", serviceId: service.id })) {
     if (hasStarted(task)) recordTask(store, service, task);
@@ -100,7 +102,7 @@ function recordService(store: Batch, service: Service): void {
 
 function recordTask(store: Batch, service: Service, task: Task): void {
   const { nodeId, slot } = task;
-  const expanded = expandPaths(store, task);
+  const expanded = hasMounts(task) ? expandPaths(store, task) : task;
   const hasDirectories =
     listDirectoryMounts(store, expanded).length > 0 &&
     !findMissingBind(expanded) &&
@@ -124,10 +126,6 @@ function recordTask(store: Batch, service: Service, task: Task): void {
 /** Such a task has not created its directories, and a record would forbid the next one to. */
 function hadNoContainer(store: Batch, { spec }: Service, { status }: Task): boolean {
   return status.state === "FAILED" && !status.container?.containerId && protectsData(store, spec);
-}
-
-function hasMounts({ task }: ServiceSpec): boolean {
-  return Boolean(task.container?.mounts.length);
 }
 
 /** A restore moves a slot's directories before a task has started on them, and a late report of the old task must not undo that. */
@@ -249,7 +247,7 @@ function listOwnRecords(
 function mayFreeRecords(event: StoreEvent): boolean {
   if (event.kind !== "remove") return false;
   if (event.table !== "service") return event.table === "node";
-  return isStateful(event.object.spec) || hasMounts(event.object.spec);
+  return isStateful(event.object.spec) || hasMounts({ spec: event.object.spec.task });
 }
 
 /** Removes the records of removed services whose nodes are gone too, and any beyond the limit. */

@@ -203,9 +203,7 @@ export class RestartSupervisor {
     if (event.table === "task") this.#observeReinstatement(event, store);
     else if (event.table === "node" && hasReturned(event))
       this.#noteReturn(event.object.id, store, now);
-    for (const start of this.#overBudget.values())
-      this.#starts.add({ ...start, delayMs: recheckMs }, now);
-    this.#overBudget.clear();
+    if (this.#overBudget.size > 0) this.#recheckBudgets(now);
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
       this.#observeTask(event.object, store, now);
@@ -248,6 +246,12 @@ export class RestartSupervisor {
 
   nextDeadline(): Millis | undefined {
     return this.#starts.nextDeadline();
+  }
+
+  #recheckBudgets(now: Millis): void {
+    for (const start of this.#overBudget.values())
+      this.#starts.add({ ...start, delayMs: recheckMs }, now);
+    this.#overBudget.clear();
   }
 
   /** A task that its returning node has kept has used no restart attempt. */

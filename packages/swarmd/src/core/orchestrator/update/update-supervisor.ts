@@ -111,9 +111,10 @@ export class UpdateSupervisor {
   /** Called when a task starts running, to leave only one running task in its slot. */
   settle(store: Batch, service: Service, task: Task, now: Millis): void {
     if (task.status.state !== "RUNNING") return;
-    const late = isUpdatePaused(service) ? task : findUnproved(store, service, task, now);
-    if (late === undefined) settleInstance(store, service, task.id);
-    else this.#lateSettlements.add(store, service, late, now);
+    const tasks = findInstanceTasks(store, instanceOf(task, service));
+    const late = isUpdatePaused(service) ? task : findUnproved(store, service, tasks, now);
+    if (late !== undefined) this.#lateSettlements.add(store, service, late, now);
+    else if (tasks.length > 1) settleInstance(store, service, task.id);
   }
 
   /** Cancels the service's update, without undoing the changes that it has made. */
@@ -224,9 +225,14 @@ function withdrawStarting(
   }
 }
 
-/** Returns the running task of this task's slot that the leader must still wait for, because its node ignores proofs. */
-function findUnproved(view: ReadView, service: Service, task: Task, now: Millis): Task | undefined {
-  return findInstanceTasks(view, instanceOf(task, service)).find(
+/** Returns the running task of a slot that the leader must still wait for, because its node ignores proofs. */
+function findUnproved(
+  view: ReadView,
+  service: Service,
+  tasks: readonly Task[],
+  now: Millis,
+): Task | undefined {
+  return tasks.find(
     (it) => hasProof(it) && isUnproved(view, it, planUpdate(view, service).proofMs, now),
   );
 }
@@ -275,7 +281,8 @@ class LateSettlements {
       const task = store.get("task", taskId);
       const service = task && store.get("service", task.serviceId);
       if (task === undefined || service === undefined) continue;
-      if (findUnproved(store, service, task, now)) this.#deadlines.set(taskId, now + proofCheckMs);
+      const tasks = findInstanceTasks(store, instanceOf(task, service));
+      if (findUnproved(store, service, tasks, now)) this.#deadlines.set(taskId, now + proofCheckMs);
       else settleInstance(store, service, taskId);
     }
   }
