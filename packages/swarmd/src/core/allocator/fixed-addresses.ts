@@ -94,12 +94,14 @@ export function revokeFixedAddresses(task: Task | undefined, store: Batch): void
 
 /** Returns the tasks on the nodes that this commit has marked DOWN or removed, and those whose policy for that has changed. */
 export function findLostTasks({ events }: Commit, view: ReadView): readonly Task[] {
-  return events.flatMap((event) => {
-    const { kind, object, table } = event;
-    if (table === "service" && changesReplaceAfter(event))
-      return view.find("task", { by: "service", serviceId: object.id });
-    return table === "node" && (kind === "remove" || isNodeLost(object))
-      ? view.find("task", { by: "node", nodeId: object.id })
-      : [];
-  });
+  return events
+    .filter(({ table }) => table !== "task")
+    .flatMap((event) => {
+      const { kind, object, table } = event;
+      if (table === "service" && changesReplaceAfter(event))
+        return view.find("task", { by: "service", serviceId: object.id });
+      return table === "node" && (kind === "remove" || isNodeLost(object))
+        ? view.find("task", { by: "node", nodeId: object.id })
+        : [];
+    });
 }

@@ -281,7 +281,11 @@ export class Dispatcher {
 
   handle(commit: Commit, committed: ReadView, now: Millis): DispatcherEffects {
     this.#assignments.observe(commit, committed, now);
-    const effects = commit.events.flatMap((event) => this.#handleEvent(event, committed));
+    const effects: DispatcherEffect[] = [];
+    for (const event of commit.events) {
+      this.#assignments.note(event);
+      if (event.table !== "task") effects.push(...this.#handleEvent(event, committed));
+    }
     const needsPlan = commit.events.some(affectsPlan) && this.#clusterInfo.setFloatingIp(committed);
     if (needsPlan) effects.push(...this.#broadcast(needsPlan));
     return [...effects, ...this.#assignments.flush(committed, now)];
@@ -354,7 +358,6 @@ export class Dispatcher {
   }
 
   #handleEvent(event: StoreEvent, committed: ReadView): DispatcherEffects {
-    this.#assignments.note(event);
     if (event.table === "cluster" && event.kind !== "remove")
       return this.#handleCluster(event.object);
     if (event.table !== "node") return [];

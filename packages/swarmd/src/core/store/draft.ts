@@ -4,7 +4,7 @@ import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Change } from "./actions.ts";
-import { deepFreeze } from "./freeze.ts";
+import { deepFreeze, freezeUpdate } from "./freeze.ts";
 import { type Root, RootView, tableOf } from "./root.ts";
 import { tableNames } from "./schema.ts";
 import type { Table } from "./table.ts";
@@ -182,7 +182,7 @@ export class Draft implements WriteTransaction {
   }
 
   #replace<T extends TableName>(table: T, object: Tables[T], old: Tables[T]): void {
-    this.#own(table).put(deepFreeze(object));
+    this.#own(table).put(freezeUpdate(object, old));
     this.#events.push(Object.freeze({ table, kind: "update", object, old }) as StoreEvent);
   }
 

@@ -12,3 +12,9 @@ export function deepFreeze<T>(value: T): T {
   else for (const key in value) deepFreeze(value[key]);
   return value;
 }
+
+/** Freezes the new state of a frozen object. Asking V8 whether a part is frozen costs far more than comparing it. */
+export function freezeUpdate<T extends object>(object: T, old: T): T {
+  for (const key in object) if (object[key] !== old[key]) deepFreeze(object[key]);
+  return Object.freeze(object);
+}

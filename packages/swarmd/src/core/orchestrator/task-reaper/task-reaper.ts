@@ -26,6 +26,8 @@ export class TaskReaper implements Component {
   readonly name = "task-reaper";
   readonly #dirty = new Map<string, Instance>();
   readonly #toRemove = new Set<string>();
+  /** The services created in this term that have no history yet, so that their new tasks cannot make it too long. */
+  readonly #withoutHistory = new Set<string>();
   #deadline: Millis | undefined;
 
   start(store: Batch, now: Millis, term?: Term): void {
@@ -37,6 +39,10 @@ export class TaskReaper implements Component {
 
   handle(commit: Commit, store: Batch, now: Millis): void {
     for (const event of commit.events) {
+      if (event.table === "service" && event.kind === "create")
+        this.#withoutHistory.add(event.object.id);
+      if (event.table === "service" && event.kind === "remove")
+        this.#withoutHistory.delete(event.object.id);
       if (event.table !== "task" || event.kind === "remove") continue;
       this.#mark(event.object, event.kind === "create", store);
     }
@@ -54,7 +60,8 @@ export class TaskReaper implements Component {
   #mark(task: Task, isNew: boolean, view: ReadView): void {
     if (isRemovable(task)) this.#toRemove.add(task.id);
     // A new task lengthens the history, and a finished one may have become deletable.
-    if (!isNew && !isHistory(task)) return;
+    if (isHistory(task)) this.#withoutHistory.delete(task.serviceId);
+    else if (!isNew || this.#withoutHistory.has(task.serviceId)) return;
     const service = view.get("service", task.serviceId);
     if (service === undefined) return;
     const instance = instanceOf(task, service);

@@ -113,11 +113,14 @@ export class DispatcherApi {
   }
 
   handle(commit: Commit): void {
-    for (const change of commit.events.flatMap((event) => describeNodeChange(event) ?? []))
-      this.#options.log[change.to === "DOWN" ? "warn" : "info"](
-        "a node's state has changed",
-        change,
-      );
+    for (const event of commit.events) {
+      const change = describeNodeChange(event);
+      if (change)
+        this.#options.log[change.to === "DOWN" ? "warn" : "info"](
+          "a node's state has changed",
+          change,
+        );
+    }
     this.#perform(this.#dispatcher.handle(commit));
   }
 
