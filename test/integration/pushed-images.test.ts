@@ -76,6 +76,20 @@ describe.runIf(isPossible)("an image", () => {
     expect(await hosts.exec("web", "cat", "/www/version")).toBe("second");
     expect((await mustCtl("image push shop/web:1")).stderr).toContain("already has this image");
   });
+
+  test("is pulled by a worker before the worker has its task", async () => {
+    await user.build("ahead:1", { version: "ahead" });
+    await mustCtl("image push ahead:1");
+    const job = "--mode replicated-job --no-resolve-image --stop-grace-period 0.1s";
+    await mustCtl(`service create --detach --name first ${job} swarmkit-test:latest`);
+    const waiting = "create --detach --depends-on first=completed";
+    await mustCtl(create("ahead", "worker", "ahead:1").replace("create", waiting));
+    const listImages = () => hosts.engine("worker").docker("images");
+    await hosts.until("the pull", listImages, /swarm\.localhost\/ahead/);
+    expect((await mustCtl("service ps ahead")).stdout).toContain("waits for first");
+    await mustCtl("service rm ahead first");
+    await mustCtl("image rm ahead:1");
+  });
 });
 
 describe.runIf(isPossible)("under faults, an image", () => {
