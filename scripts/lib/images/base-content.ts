@@ -21,7 +21,6 @@ const networkTools: readonly string[] = [
   "sleep",
   "cksum",
   "iptables-restore",
-  "sysctl",
   "umount",
   "wg",
   "wireguard-go",
