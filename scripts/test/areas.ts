@@ -100,8 +100,8 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   images: area(
     "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop stack-release signed-*",
-    core("image-updates images"),
-    ["packages/swarmd/src/shell/worker/docker/image-"],
+    core("image-updates images pull-ahead"),
+    ["image-", "pull-"].map((name) => `packages/swarmd/src/shell/worker/docker/${name}`),
     shell("manager/images manager/registry"),
     spec("images"),
     swarmctl("commands/image operations/images"),
