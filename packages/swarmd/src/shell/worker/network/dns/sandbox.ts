@@ -12,10 +12,12 @@ import {
 } from "../../../../core/network/dns-redirect-rules.ts";
 import type { Clock } from "../../../base/clock.ts";
 import { waitAtMost } from "../../../base/pause.ts";
-import { changeSettings } from "../kernel-settings.ts";
+import { changeSettings, readTableStart } from "../kernel-settings.ts";
 import { changeRules, readListeners, runInside } from "../kernel-tools.ts";
 import { isNamespace, locateSandbox } from "../namespace-paths.ts";
 
+/** A line in /proc/net for a socket on `engineResolverAddress` that has no peer. */
+const resolverSocket = /: 0B00007F:(\w{4}) 0{8}:0{4} /;
 const routesLoopback = "net.ipv4.conf.all.route_localnet";
 
 /** `hidden`: the engine has created the path, but no namespace is mounted on it as far as swarmd can see. */
@@ -44,8 +46,15 @@ export async function awaitSandboxPath(
   watcher.close();
 }
 
-/** Uses ss, because reading /proc/net/udp skips lines while other sockets are being closed. */
 export async function findResolverPorts(sandbox: string): Promise<ResolverPorts> {
+  const readPort = async (protocol: string): Promise<number> =>
+    Number.parseInt(
+      resolverSocket.exec(await readTableStart(protocol, { sandbox }))?.[1] ?? "0",
+      16,
+    );
+  const ports = { udp: await readPort("udp"), tcp: await readPort("tcp") };
+  if (ports.udp !== 0 && ports.tcp !== 0) return ports;
+  // A container that has been running can have any number of sockets, and only ss lists them all reliably.
   const listing = await readListeners(engineResolverAddress, { sandbox });
   const find = (protocol: string): number =>
     Number(new RegExp(`^${protocol} .*?:(\\d+)`, "m").exec(listing)?.[1] ?? 0);
