@@ -14,6 +14,7 @@ import type {
   JudgeImagesResponse,
   PushBlobRequest,
   ReplicateBlobsRequest,
+  TaskSpec,
 } from "@swarmkit/proto/types";
 import { type Blob, blobsMax, imageRecords, parseBlobs, proofPrefix } from "@swarmkit/spec/images";
 import type { Caller } from "../../../core/ca/authorize.ts";
@@ -25,7 +26,6 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import type { BlobFiles } from "../images/blob-files.ts";
 import type { BlobKeeper } from "../images/blob-keeper.ts";
 import type { BlobPeers } from "../images/blob-peers.ts";
-import type { PullAheadApi } from "../images/pull-ahead-api.ts";
 
 /** An upload blocks others of the same blob, and a client behind ssh can vanish without closing its connection. */
 const stallMs = 60_000;
@@ -38,7 +38,11 @@ export interface BlobApiOptions {
   readonly keeper: BlobKeeper;
   readonly peers: Pick<BlobPeers, "findLacking" | "replicate">;
   readonly view: () => ReadView;
-  readonly pullAhead?: Pick<PullAheadApi, "findImage" | "listAnnounced">;
+  readonly pullAhead?: {
+    /** Returns the image that the node has been asked to pull, if any. */
+    findImage(nodeId: string): string | undefined;
+    listAnnounced(): readonly TaskSpec[];
+  };
 }
 
 export class BlobApi {

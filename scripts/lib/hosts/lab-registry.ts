@@ -3,10 +3,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ContainerHosts } from "../hosts/container-hosts.ts";
-import type { GoEngine, HostFiles } from "../hosts/go-engine.ts";
-import { subnet } from "../hosts/network-lab.ts";
-import { importImage, listTestImageFiles } from "./test-image.ts";
+import { importImage, listTestImageFiles } from "../images/test-image.ts";
+import type { ContainerHosts } from "./container-hosts.ts";
+import type { GoEngine, HostFiles } from "./go-engine.ts";
+import { subnet } from "./network-lab.ts";
 
 const port = 5000;
 
