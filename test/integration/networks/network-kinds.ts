@@ -1,6 +1,8 @@
 // Tests IPv6 and encrypted overlay networks between the hosts one and two, and containers that are not tasks.
 import { readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { nativeModuleOf } from "../../../scripts/build/native-modules.ts";
 import { findBaseContent } from "../../../scripts/lib/images/base-content.ts";
 import { importPrograms } from "../../../scripts/lib/images/program-image.ts";
 import {
@@ -130,11 +132,22 @@ async function testContainerDns(): Promise<void> {
 /** Like the Dockerfile's image, which test/e2e/image.test.ts builds. An import is several times faster. */
 async function importNodeImage(host: string): Promise<void> {
   const { programs, entries = [] } = findBaseContent();
-  const data = readFileSync("packages/swarmd/dist/swarmd.cjs");
+  const install = (name: string, source: string) =>
+    ({
+      type: "file",
+      path: `usr/local/bin/${name}`,
+      data: readFileSync(source),
+      mode: 0o755,
+    }) as const;
+  const native = nativeModuleOf(process.arch);
   await importPrograms(hosts.engine(host).socketPath, {
     name: "swarmkit:test",
     programs,
-    entries: [...entries, { type: "file", path: "usr/local/bin/swarmd", data, mode: 0o755 }],
+    entries: [
+      ...entries,
+      install("swarmd", "packages/swarmd/dist/swarmd.cjs"),
+      install(basename(native), native),
+    ],
   });
 }
 
