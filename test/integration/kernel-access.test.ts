@@ -57,6 +57,13 @@ describe.runIf(isPossible)("libnftables", () => {
     expect(lines).toEqual(["false"]);
   });
 
+  test("keeps working after a call has thrown", async () => {
+    const lines = await runProgram(`
+      // koffi rejects an argument of this type.
+      print(await tryLibrary({ length: 1 }, path), await tryLibrary("add table ip next", path));`);
+    expect(lines).toEqual(["false,true"]);
+  });
+
   test("is never given the ruleset of the host or of a container that is not trusted", async () => {
     const lines = await runProgram(`
       const isLoaded = () => readFileSync("/proc/self/maps", "utf8").includes("libnftables");

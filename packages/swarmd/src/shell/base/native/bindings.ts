@@ -133,12 +133,10 @@ export function signalOnInput(descriptor: number): void {
   check("fcntl", fcntl(descriptor, F_SETFL, O_NONBLOCK | O_ASYNC));
 }
 
-/** A libnftables context. The library has global state, so free one context before you create the next. */
-export interface NftContext {
+/** A libnftables context. The library has global state, so dispose of one context before you create the next. */
+interface NftContext extends AsyncDisposable {
   /** Runs a transaction in the thread pool, and returns whether it has succeeded. */
   run(script: string): Promise<boolean>;
-  /** Runs in the thread pool too, because closing the socket waits until the kernel has destroyed the replaced rules. */
-  free(): Promise<void>;
 }
 
 /** Creates a context for the network namespace at `path`. Throws if the library is missing, or cannot be used safely now. */
@@ -158,7 +156,8 @@ export function createNftContext(path: string): NftContext {
   libc().fcntl(descriptor, F_SETFD, FD_CLOEXEC);
   return {
     run: async (script) => (await promisify(run.async)(context, script)) === 0,
-    free: async () => await promisify(free.async)(context),
+    // Closing the socket waits until the kernel has destroyed the replaced rules.
+    [Symbol.asyncDispose]: async () => await promisify(free.async)(context),
   };
 }
 

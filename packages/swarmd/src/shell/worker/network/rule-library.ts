@@ -1,6 +1,6 @@
 // Runs small nftables transactions in this process, where they cost a fraction of what the `nft` program does.
 import type { Millis } from "../../../core/lib/time.ts";
-import { createNftContext, type NftContext } from "../../base/native/bindings.ts";
+import { createNftContext } from "../../base/native/bindings.ts";
 
 /** The heap that libnftables needs for a larger script would stay with swarmd. */
 const scriptCharactersMax = 16 * 1024;
@@ -31,20 +31,17 @@ export function tryLibrary(script: string, path: string): Promise<boolean> {
     resolve(false);
   }, waitMsMax);
   transactionCount += 1;
-  last = last.then(async () => {
+  const transact = async (): Promise<void> => {
     clearTimeout(timer);
-    const context = isLate ? undefined : tryToCreate(path);
-    resolve((await context?.run(script)) ?? false);
-    await context?.free();
-    transactionCount -= 1;
-  });
+    if (isLate) return;
+    await using context = createNftContext(path);
+    resolve(await context.run(script));
+  };
+  last = last
+    .then(transact)
+    .catch(() => resolve(false))
+    .finally(() => {
+      transactionCount -= 1;
+    });
   return promise;
-}
-
-function tryToCreate(path: string): NftContext | undefined {
-  try {
-    return createNftContext(path);
-  } catch {
-    return undefined;
-  }
 }
