@@ -2,6 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { holdAddress } from "../../packages/swarmd/src/core/network/dns-standby-rules.ts";
+import { bridgeInterface } from "../../packages/swarmd/src/core/network/kernel-network.ts";
 import { LoneNode } from "../../scripts/bench/kernel-access/lone-node.ts";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -9,11 +11,14 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 const source = new URL("../../packages/swarmd/src/shell/worker/network/", import.meta.url);
 const header = `
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { closeSync, openSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { setUpStandbyEverywhere } from "${source}dns/standby.ts";
+import { RestartGuard } from "${source}dns/restart-guard.ts";
 import { KernelMonitor } from "${source}kernel-monitor.ts";
 import { changeRules } from "${source}kernel-tools.ts";
-import { connectInside } from "${source}namespace-sockets.ts";
+import { bindInside, connectInside } from "${source}namespace-sockets.ts";
 import { tryLibrary } from "${source}rule-library.ts";
 const run = (script) => execFileSync("sh", ["-ec", script]).toString().trim();
 const path = "/run/netns/net";
@@ -86,6 +91,27 @@ describe.runIf(isPossible)("libnftables", () => {
       print(listTables().split("\\n").length);`);
     expect(lines).toEqual(["true", "true", "41"]);
   });
+});
+
+test.runIf(isPossible)("preparing an upgrade leaves held queries to the next server", async () => {
+  const name = "sk-0123456789ab";
+  const lines = await runProgram(`
+    run(\`ip netns add ${name}
+      ip -n ${name} link add ${bridgeInterface} up type bridge
+      ip link add client up type veth peer name port netns ${name}
+      ip -n ${name} link set port master ${bridgeInterface} up
+      ip -n ${name} address add 10.0.0.1/24 dev ${bridgeInterface}
+      ip address add 10.0.0.2/24 dev client
+      ip netns exec ${name} sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'\`);
+    await setUpStandbyEverywhere();
+    bindInside("/proc/self/ns/net", "10.0.0.2", 0).send("query", 53, "10.0.0.1");
+    while (run("ip -n ${name} neigh show ${holdAddress}") === "") await setTimeout(10);
+    await setUpStandbyEverywhere();
+    const query = once(bindInside("/run/netns/${name}", "10.0.0.1", 53), "message");
+    await new RestartGuard().serve({ id: "net", namespace: "${name}", address: "10.0.0.1/24" });
+    print(await Promise.race([query.then(([message]) => message), setTimeout(10_000, "lost")]));
+    process.exit();`);
+  expect(lines).toEqual(["query"]);
 });
 
 describe.runIf(isPossible)("swarmd's process", () => {

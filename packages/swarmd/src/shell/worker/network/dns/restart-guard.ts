@@ -3,6 +3,7 @@
 
 import { bare } from "../../../../core/network/addresses.ts";
 import {
+  releaseLines,
   standbyNamesScript,
   stopServingScript,
 } from "../../../../core/network/dns-standby-rules.ts";
@@ -15,7 +16,7 @@ import {
   takeSnapshot,
 } from "../../../../core/network/map-snapshot.ts";
 import { Names } from "../../../../core/network/names.ts";
-import { changeRules } from "../kernel-tools.ts";
+import { changeLinks, changeRules } from "../kernel-tools.ts";
 import type { ServedNetwork } from "../name-servers.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
 import { SavedState } from "./saved-state.ts";
@@ -51,7 +52,8 @@ export class RestartGuard {
   /** Sets up a network's rules and delivers the held queries. Call this once its server is listening. */
   async serve({ address, id, namespace }: ServedNetwork): Promise<void> {
     this.#scripts.delete(id);
-    await setUpStandby(namespace, bare(address));
+    const mayHold = await setUpStandby(namespace, bare(address));
+    if (mayHold) await changeLinks(releaseLines, { namespace });
   }
 
   forget(networkId: string): void {

@@ -4,7 +4,6 @@ import {
   holdInterface,
   holdInterfaceLines,
   keepCopiesScript,
-  releaseLines,
   standbyScript,
 } from "../../../../core/network/dns-standby-rules.ts";
 import { bridgeInterface } from "../../../../core/network/kernel-network.ts";
@@ -14,16 +13,16 @@ import { changeLinks, changeRules, namespacePath, readKernel } from "../kernel-t
 import { hasInterface, listOurs, type ShownAddresses } from "../namespaces.ts";
 
 /**
- * Sets up the rules, and delivers the queries that were held while no server was listening. Idempotent. `address` is the
- * node's own address in the network.
+ * Sets up the rules, and returns whether earlier ones may have held queries. Idempotent. `address` is the node's own address
+ * in the network.
  */
-export async function setUpStandby(namespace: string, address: string): Promise<void> {
+export async function setUpStandby(namespace: string, address: string): Promise<boolean> {
   // Queries return to their containers with the node's own source address, which Linux forwards only with this setting.
   await changeSettings([`net.ipv4.conf.${bridgeInterface}.accept_local=1`], { namespace });
   const exists = openInNamespace(namespacePath(namespace), () => hasInterface(holdInterface));
   await changeLinks([...(exists ? [] : [addHoldInterfaces]), ...holdInterfaceLines], { namespace });
   await changeRules(standbyScript(address), { namespace });
-  if (exists) await changeLinks(releaseLines, { namespace });
+  return exists;
 }
 
 /** Sets up the standby rules on behalf of a running swarmd of an earlier release. Returns the number of networks. */
