@@ -369,7 +369,7 @@ export class SwarmNode {
       log,
     });
     this.#usage = usage;
-    this.#entry = this.#createEntry(parts);
+    this.#entry = this.#createEntry(parts, pace);
     await this.#entry.open();
     this.#agent = await createAgent(parts, {
       flags,
@@ -388,8 +388,9 @@ export class SwarmNode {
     usage.start();
   }
 
-  #createEntry({ executor, paths, security }: NodeParts): ClientEntry {
+  #createEntry({ executor, paths, security }: NodeParts, pace: ProbePace): ClientEntry {
     return new ClientEntry({
+      pace,
       flags: this.#options.flags,
       log: this.#options.log,
       swarmId: security.identity.organization,

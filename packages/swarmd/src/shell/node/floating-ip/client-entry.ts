@@ -15,12 +15,14 @@ import { type Clock, systemClock } from "../../base/clock.ts";
 import type { HttpListener, Page } from "../../base/http-listener.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
+import type { ProbePace } from "../../worker/agent/probe-pace.ts";
 import type { Candidate, CandidateOptions } from "./candidate.ts";
 
 export interface ClientEntryOptions extends Omit<CandidateOptions, "judge" | "orders"> {
   /** Keeps the orders for a start without a quorum. */
   readonly file: string;
   readonly clock?: Clock;
+  readonly pace: ProbePace;
   /** Undefined while swarmd is starting. */
   readonly facts: () => Omit<ServingFacts, "hasGateway" | "isDrained"> | undefined;
 }
@@ -140,6 +142,8 @@ export class ClientEntry {
   }
 
   #judge(): Serving | undefined {
+    // A disk fault moves the floating IP and fails the check of a load balancer, so it must be noticed soon.
+    this.#options.pace.wake();
     const facts = this.#options.facts();
     const { isDrained, plan } = this.#orders;
     return facts && judgeServing({ ...facts, isDrained, hasGateway: plan.hasGateway });

@@ -1,5 +1,5 @@
-// Paces the probes on which no failover depends: usage samples and disk probes. They slow down while the node is at rest,
-// which means that no task has changed, the host has had no fault, and nobody has asked for usage.
+// Paces usage samples and disk probes. They slow down while the node is at rest, which means that no task has changed, the
+// host has had no fault, and nobody has asked for usage or whether the node can serve clients.
 import type { Millis } from "../../../core/lib/time.ts";
 import { restingRounds, sampleSeconds } from "../../../core/usage/usage.ts";
 import { originOf } from "../../base/beat.ts";
