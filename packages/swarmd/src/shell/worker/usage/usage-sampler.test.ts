@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { tmpdir } from "node:os";
+import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
 import { Registry } from "prom-client";
 import { expect, onTestFinished, test } from "vitest";
@@ -20,7 +21,7 @@ const request = getCodec("GetUsageRequest").create({ withNodes: true, withTasks:
 async function start(serviceCount: number) {
   const clock = new ManualClock();
   const samples: { atMs: number; isWatched: boolean }[] = [];
-  const engine = { answer: Promise.resolve() };
+  const engine = { answer: Promise.resolve(), read: Promise.withResolvers<void>() };
   const tasks = Array.from({ length: serviceCount }, (_, index) =>
     aTask({
       id: `task-${index}`,
@@ -35,7 +36,8 @@ async function start(serviceCount: number) {
       readUsage: async (running, isWatched) => {
         const atMs = clock.now() - startMs;
         samples.push({ atMs, isWatched });
-        await engine.answer;
+        engine.read.resolve();
+        if (isWatched) await engine.answer;
         const reading = {
           atMs,
           cpuSeconds: atMs / 1000,
@@ -81,6 +83,18 @@ test("figures are withheld before the second sample, and when sampling stalls", 
     { tasks: [], unavailable: [{ reason: "has taken no sample for 15 s" }] },
     undefined,
   ]);
+});
+
+test("the first request after a rest does not wait for the engine's statistics", async () => {
+  const { clock, engine, pass, sampler } = await start(1);
+  await pass(restAfterMs + 50_000);
+  engine.answer = new Promise(() => undefined);
+  engine.read = Promise.withResolvers();
+  const answer = sampler.report(request);
+  await engine.read.promise;
+  await setImmediate();
+  clock.advance(1000);
+  expect(await answer).toMatchObject({ nodes: [{}], unavailable: [] });
 });
 
 test("the executor learns whether usage was requested recently", async () => {

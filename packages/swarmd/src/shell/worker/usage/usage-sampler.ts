@@ -80,10 +80,11 @@ export class UsageSampler {
   /** A node at rest takes a sample for the first request, so that figures are never older than a round. */
   async #refresh(): Promise<void> {
     const { clock, pace } = this.#options;
-    this.#requestedMs = clock.now();
     pace.wake();
     if (this.#round >= 0 && clock.now() - this.#sampledMs > roundMs)
       await waitAtMost(clock, refreshMsMax, this.#sampleOnce());
+    // Only later samples ask the engine, which can take longer than a request waits.
+    this.#requestedMs = clock.now();
   }
 
   async #run(): Promise<void> {
