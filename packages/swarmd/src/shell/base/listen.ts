@@ -6,11 +6,7 @@ import { SwarmdError } from "./errors.ts";
 /** Starts listening, or rejects with the system's error. A socket file exists as soon as this function returns. */
 export async function listen(server: Server, options: ListenOptions): Promise<void> {
   await once(server.listen(options), "listening");
-  surviveFailedAccepts(server);
-}
-
-/** A failed accept affects one client, but an error event without a listener would terminate the process. */
-export function surviveFailedAccepts(server: Server): void {
+  // A failed accept affects one client, but an error event without a listener would terminate the process.
   server.on("error", () => undefined);
 }
 
