@@ -6,7 +6,7 @@ import {
   nameKoffiFile,
 } from "../../packages/swarmd/src/shell/base/native/load-koffi.ts";
 
-function nativeModuleOf(architecture: string): string {
+export function nativeModuleOf(architecture: string): string {
   return `packages/swarmd/dist/${nameKoffiFile(architecture)}`;
 }
 
