@@ -80,8 +80,10 @@ test.each([
       "GetStackState",
       // The containers and networks of both nodes, without waiting for the dry run.
       ...["CallEngine", "CallEngine", "CallEngine", "CallEngine", "CheckChanges", ...check],
-      // The lease, the revision, and the objects.
-      ...["ApplyChanges", "GetStackState", "CreateResource", ...save, "ApplyChanges"],
+      // The lease and the revision.
+      ...["ApplyChanges", "GetStackState", "CreateResource", ...save],
+      // The review under the lease, and the objects.
+      ...["CheckChanges", "ApplyChanges"],
       // The empty plan, the revision's outcome, and the end of the lease.
       ...["GetStackState", "UpdateResource", "ApplyChanges"],
     ];
@@ -104,7 +106,7 @@ test("a large stack is created in as few transactions as the limits allow", asyn
   expect(sizes).toHaveLength(3);
   expect(Math.max(...sizes)).toBeLessThanOrEqual(changesPerTransactionMax);
   // Each further transaction is planned and checked again.
-  expect(requests).toHaveLength(15 + 2 * 3);
+  expect(requests).toHaveLength(16 + 2 * 3);
 });
 
 test.each([undefined, aUser({ stacks: ["shop"] })])(
@@ -231,4 +233,26 @@ test("only a deployment that waits between two of its writes announces the later
   expect(await countAnnouncements("", [1, 1, 2])).toBe(0);
   expect(await countAnnouncements("--dry-run ", [3, 3, 3])).toBe(0);
   expect(await countAnnouncements("--detach ", [3, 3, 3])).toBe(0);
+});
+
+test("data that appears between the review and the lease is not dropped without consent", async () => {
+  const swarm = await start("safe");
+  const placement = { constraints: ["node.labels.disk==ssd"] };
+  const toVersion = (volumes: readonly string[]) =>
+    toFiles(1, () => ({ volumes, deploy: { placement } }), { volumes: { db: {} } });
+  await swarm.ctl(`${deploy} shop`, toVersion(["db:/db"]));
+  const requests: string[] = [];
+  const { exitCode, stderr } = await swarm.run({
+    line: `${deploy} shop`,
+    files: toVersion([]),
+    observe: (name) => requests.push(name),
+    // The replica gets its first node while the user reads a question, or an image is pushed.
+    async meanwhile() {
+      if (requests.at(-1) !== "CheckVariables") return;
+      await swarm.ctl("node update --label-add disk=ssd node-1");
+      swarm.advance(10_000);
+    },
+  });
+  expect([exitCode, stderr]).toEqual([5, expect.stringContaining("--accept-risk drop:shop_web0")]);
+  expect(swarm.tasksOf("shop_web0")[0]?.spec.container?.mounts).toHaveLength(1);
 });

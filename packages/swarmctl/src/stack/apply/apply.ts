@@ -150,7 +150,8 @@ class Deployment {
    * resulting state, if it has been read.
    */
   async run(present: Present): Promise<StackSnapshot | undefined> {
-    await this.#planWith(present, this.#prepared);
+    // The writes count as reviewed, and a replica may have got data since the review, so even the same plan is checked again.
+    await this.#planWith(present);
     const { changes, input, plan } = this.#prepared;
     this.#early = findEarlyRoles(plan.services, changes.services, input.present);
     await this.#converge();
@@ -419,7 +420,7 @@ class Deployment {
     await this.#planWith(this.#latest.present);
   }
 
-  async #planWith(present: Present, accepted?: Prepared): Promise<void> {
+  async #planWith(present: Present): Promise<void> {
     const { input, compose } = this.#prepared;
     // Warnings were shown with the first plan.
     const quiet = { ...this.#context, report: () => undefined };
@@ -428,7 +429,7 @@ class Deployment {
         quiet,
         compose,
         { ...input, present },
-        { isLenient: true, accepted },
+        { isLenient: true },
       );
       // Services that were new together in the first plan can now look like a writer that joins another.
       const losses =

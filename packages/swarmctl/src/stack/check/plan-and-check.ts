@@ -1,6 +1,5 @@
 // Builds a plan that can be applied in full, or reports every reason why it cannot.
 
-import { isDeepStrictEqual } from "node:util";
 import type { Problems } from "@swarmkit/spec/compose";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
@@ -17,7 +16,7 @@ import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkPlan, checkPorts } from "./check-plan.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { reportProblems } from "./report-problems.ts";
-import { type Consents, listRequests, validateChanges } from "./validate-changes.ts";
+import { type Consents, validateChanges } from "./validate-changes.ts";
 
 export interface Prepared extends Consents {
   readonly compose: Compose;
@@ -37,8 +36,6 @@ const pauseStepMs = 100;
 
 interface CheckOptions {
   readonly isLenient: boolean;
-  /** An earlier plan whose risks the user has accepted. The same requests for an unchanged stack need no second dry run. */
-  readonly accepted?: Prepared | undefined;
   /** Receives each plan that has passed the client's own checks, just before its dry run. */
   readonly onDryRun?: (prepared: Prepared) => void;
 }
@@ -91,7 +88,7 @@ async function findProblems(
   context: CommandContext,
   prepared: Prepared,
   problems: Problems,
-  { accepted, onDryRun }: CheckOptions,
+  { onDryRun }: CheckOptions,
 ): Promise<Consents> {
   const { input, plan, changes } = prepared;
   const { stack, present } = input;
@@ -106,15 +103,7 @@ async function findProblems(
   checkAliases(stack, present, problems);
   if (problems.count("error") > 0) return {};
   onDryRun?.(prepared);
-  const isAccepted = accepted && isDeepStrictEqual(identify(accepted), identify(prepared));
-  const consents = isAccepted
-    ? {}
-    : await validateChanges(context, { ...input, changes, plan }, problems);
+  const consents = await validateChanges(context, { ...input, changes, plan }, problems);
   if (problems.count("error") === 0) checkPlacement(plan, present, problems);
   return consents;
-}
-
-function identify({ changes, input, plan }: Prepared): unknown {
-  const requests = listRequests({ ...input, changes, plan }).map(({ request }) => request);
-  return [listVersions(input.present, plan.stack), requests];
 }
