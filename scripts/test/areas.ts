@@ -101,7 +101,10 @@ export const areas: Readonly<Record<string, Area>> = {
   images: area(
     "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop stack-release signed-*",
     core("image-updates images pull-ahead"),
-    ["image-", "pull-"].map((name) => `packages/swarmd/src/shell/worker/docker/${name}`),
+    ["docker/image-", "docker/pull-", "agent/pull-ahead-"].map(
+      (name) => `packages/swarmd/src/shell/worker/${name}`,
+    ),
+    ["packages/swarmd/src/core/model/pull", "packages/swarmd/src/shell/manager/api/image-"],
     shell("manager/images manager/registry"),
     spec("images"),
     swarmctl("commands/image operations/images"),

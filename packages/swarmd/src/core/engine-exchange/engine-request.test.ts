@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { pullAheadPath } from "../model/pull-request.ts";
 import { readEngineRequest } from "./engine-request.ts";
 
 test.each([
@@ -45,6 +46,8 @@ test.each([
   ["GET", "/containers/web/attach/ws"],
   ["POST", "/images/redis/push"],
   ["POST", "/plugins/pull"],
+  // Only the leader itself may make this request.
+  ["POST", pullAheadPath],
   ["get", "/info"],
   ["GET", "/v1.41"],
 ])("%s %s is denied", (method, path) => {
