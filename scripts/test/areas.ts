@@ -60,7 +60,7 @@ export const areas: Readonly<Record<string, Area>> = {
     `dockerd-networks engine-overlays fixed-addresses host-firewall host-networking kept-identity kernel-* nat* overlay-*
      redis-cluster rented-hosts restarts steady-calls`,
     core("allocator endpoints network"),
-    shell("worker/network"),
+    shell("base/native worker/network"),
     spec("addresses clusters overlay"),
     swarmctl("commands/network"),
     ["examples/apps/redis-cluster/"],
@@ -119,6 +119,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   stacks: area(
     "adopt application ci-workflows compose-data dockerd-stacks large-stack plans.property shop stack-*",
+    core("deployments"),
     spec("admission compose stack"),
     swarmctl("commands/stack operations/diff operations/history stack commands/rotation"),
   ),
@@ -144,7 +145,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   logins: area(
     "ci-workflows single-sign-on user-roles users-login",
-    core("access offboarding users"),
+    core("access deployments offboarding users"),
     shell("manager/login"),
     spec("access"),
     swarmctl(
@@ -162,6 +163,8 @@ export const areas: Readonly<Record<string, Area>> = {
   ]),
   installation: area(
     "ansible-inventory debian-* host-shutdown image move-from-compose npm-* quickstart release up*",
+    shell("base/native"),
+    ["packages/swarmd/src/shell/base/native-problem"],
     swarmctl("client/ssh hosts"),
     ["Dockerfile", "scripts/build", "scripts/quickstart", "scripts/release"],
     ["install.sh", "scripts/start/"],
