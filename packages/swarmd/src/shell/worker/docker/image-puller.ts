@@ -76,13 +76,14 @@ export class ImagePuller {
   /**
    * Pulls an image that no task needs yet, once no other pull is in progress. A task that needs the image takes the pull
    * over, after which `signal` has no effect. A task that pulls any other image interrupts it, and the result is false.
-   * `watch` is called with the pull's progress if the image is missing, and the pull starts when it resolves.
+   * `watch` is called with the pull's progress if the image is missing, and the pull starts when it resolves. It also gets a
+   * function that interrupts the pull, even after a takeover.
    */
   async pullAhead(
     reference: string,
     authentication: string,
     signal: AbortSignal,
-    watch: (tally: PullTally) => Promise<void>,
+    watch: (tally: PullTally, interrupt: () => void) => Promise<void>,
   ): Promise<boolean> {
     while (this.#ensuring.size > 0 || this.#ahead !== undefined)
       await orAborted(
@@ -92,7 +93,7 @@ export class ImagePuller {
     signal.throwIfAborted();
     const abort = new AbortController();
     const pulling = this.#find(reference, authentication, "missing", async (tally) => {
-      await watch(tally);
+      await watch(tally, () => abort.abort());
       return abort.signal;
     });
     const ahead = { reference, authentication, pulling, abort, isTakenOver: false };

@@ -10,6 +10,7 @@ import { Engine } from "./engine.ts";
 import { ImageLedger } from "./image-ledger.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { pullAhead } from "./pull-ahead.ts";
+import { PullTally } from "./pull-progress.ts";
 
 const gib = 2 ** 30;
 const [app, other] = ["a", "b"].map((digit) => `r.example/app@sha256:${digit.repeat(64)}`);
@@ -125,6 +126,37 @@ test("a task does not inherit the failure of the pull that it has taken over", a
   (await host.nextPull()).end();
   expect(await outcome).toBe("failed");
   expect(await task).toMatchObject({ id: `id of ${app}` });
+});
+
+test("a pull that stalls is interrupted, even if a task has taken it over", async () => {
+  const outcome = host.pullAhead(app);
+  const first = await host.nextPull();
+  const task = host.images.follow("web.1", app, host.images.ensure(app, ""));
+  const report = (current) =>
+    first.tell({ id: "layer", status: "Downloading", progressDetail: { current, total: 9 } });
+  first.tell({ id: "layer", status: "Pulling fs layer" });
+  for (const bytes of [1, 2, 3]) {
+    report(bytes);
+    await expect.poll(() => host.images.findPull("web.1")).toMatchObject({ bytes });
+    host.clock.advance(15_000);
+  }
+  await host.clock.untilTimer();
+  expect(host.requested).toEqual([app]);
+  host.clock.advance(15_000);
+  const [second] = await Promise.all([host.nextPull(), first.closed]);
+  second.end();
+  expect(await task).toMatchObject({ id: `id of ${app}` });
+  expect(await outcome).toBe("pulled");
+});
+
+test("a repeated report is no progress", () => {
+  const tally = new PullTally();
+  tally.add({ id: "layer", status: "Pulling fs layer" });
+  const counts = [1, 1, 2].map((current) => {
+    tally.add({ id: "layer", status: "Downloading", progressDetail: { current, total: 9 } });
+    return tally.changeCount;
+  });
+  expect(counts).toEqual([2, 2, 3]);
 });
 
 test("a task's pull of another image goes first, and a task that has its image interrupts nothing", async () => {

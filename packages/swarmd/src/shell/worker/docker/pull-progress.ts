@@ -14,6 +14,7 @@ interface Layer {
   /** Undefined until the download starts. */
   totalBytes: number | undefined;
   isComplete: boolean;
+  lastReport?: string;
 }
 
 /** One pull in progress. */
@@ -29,6 +30,8 @@ const layersMax = 1000;
 /** Adds up the progress of the layers that the engine lacks. */
 export class PullTally {
   readonly #layers = new Map<string, Layer>();
+  /** Grows while the pull advances. An engine with the containerd store also repeats the reports of a stalled one. */
+  changeCount = 0;
 
   get progress(): PullProgress {
     const layers = [...this.#layers.values()];
@@ -52,6 +55,9 @@ export class PullTally {
       this.#layers.set(id, { bytes: 0, totalBytes: undefined, isComplete: false });
     const layer = this.#layers.get(id);
     if (layer === undefined) return;
+    const report = `${status} ${progressDetail?.current}`;
+    if (report !== layer.lastReport) this.changeCount += 1;
+    layer.lastReport = report;
     if (status === "Downloading") {
       layer.bytes = progressDetail?.current ?? 0;
       layer.totalBytes = progressDetail?.total;
