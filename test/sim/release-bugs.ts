@@ -7,6 +7,7 @@ import {
   holdRecords,
 } from "../../packages/spec/src/releases/index.ts";
 import { RestartSupervisor } from "../../packages/swarmd/src/core/orchestrator/restart/restart-supervisor.ts";
+import { findRecord } from "../../packages/swarmd/src/core/records/records.ts";
 import { noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import type { RunConfig } from "./run-config.ts";
 
@@ -71,16 +72,23 @@ export const releaseBugs: readonly PlantedBug[] = [
     seedsMax: 30,
     config: { ...releases, faults: { "task failures": 3000 } },
     spoil: () => {
-      const { newReadyTask } = RestartSupervisor.prototype;
-      function unpinned(this: RestartSupervisor, ...given: Parameters<typeof newReadyTask>): Task {
-        const [, , { spec, specVersion }] = given;
-        const task = newReadyTask.apply(this, given);
+      const { restart } = RestartSupervisor.prototype;
+      function unpinned(this: RestartSupervisor, ...given: Parameters<typeof restart>): void {
+        const [transaction, task, service, now] = given;
+        const { id, spec, specVersion } = service;
+        const create = (table: "task", successor: Task): unknown =>
+          transaction.create(table, { ...successor, spec: spec.task, specVersion });
+        const spoiled = new Proxy(transaction, {
+          get(target, name) {
+            const member = name === "create" ? create : Reflect.get(target, name);
+            return typeof member === "function" ? member.bind(target) : member;
+          },
+        });
         // The check for hooks would notice first.
-        return spec.annotations.name === "guarded"
-          ? task
-          : { ...task, spec: spec.task, specVersion };
+        const awaitsHook = findRecord(transaction, holdRecords, id)?.stage === "hook";
+        restart.call(this, awaitsHook ? transaction : spoiled, task, service, now);
       }
-      return replace(RestartSupervisor.prototype, "newReadyTask", { value: unpinned });
+      return replace(RestartSupervisor.prototype, "restart", { value: unpinned });
     },
   },
 ];
