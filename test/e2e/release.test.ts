@@ -11,6 +11,7 @@ import {
   readlinkSync,
   rmSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -115,6 +116,7 @@ type Damage = readonly [what: string, damage: (path: string) => void, cause: str
 const damages: Damage[] = [
   ["is missing", (path) => rmSync(path), "is missing"],
   ["is corrupt", (path) => writeFileSync(path, "x".repeat(100)), "invalid ELF header"],
+  ["is truncated", (path) => truncateSync(path, 100_000), "is incomplete"],
   ["anyone can write", (path) => chmodSync(path, 0o646), "is writable by users"],
   ["its group can write", (path) => chmodSync(path, 0o664), "is writable by users"],
 ];

@@ -1,5 +1,5 @@
 // Loads koffi's native module. koffi's own loader is not used, because it searches directories that a bundle lacks.
-import { lstatSync, type Stats } from "node:fs";
+import { closeSync, lstatSync, openSync, readSync, type Stats } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type koffi from "koffi";
@@ -58,7 +58,25 @@ function findModule(): string {
   if (!isProtected(file, lstatSync(bundlePath))) {
     throw new Error(`${path} is writable by users who cannot write ${bundlePath}`);
   }
+  if (isTruncated(path, file.size)) throw new Error(`${path} is incomplete`);
   return path;
+}
+
+/** dlopen ends the process with SIGBUS on a truncated library. The section headers are the last part of an ELF file. */
+function isTruncated(path: string, size: number): boolean {
+  const header = Buffer.alloc(64);
+  const descriptor = openSync(path, "r");
+  try {
+    readSync(descriptor, header);
+  } finally {
+    closeSync(descriptor);
+  }
+  const [offset, entryBytes, count] = [
+    Number(header.readBigUInt64LE(40)),
+    header.readUInt16LE(58),
+    header.readUInt16LE(60),
+  ];
+  return header.toString("latin1", 1, 4) === "ELF" && size < offset + entryBytes * count;
 }
 
 type Access = Pick<Stats, "uid" | "gid" | "mode">;
