@@ -9,12 +9,14 @@ import { wireTexts } from "@swarmkit/spec/text";
 import type { ContainerCreateOptions, ImageInfo } from "dockerode";
 import type { ImageHealthCheck } from "../../../core/container/health-monitor.ts";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
+import type { Clock } from "../../base/clock.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type FetchBlob, type PullProgress } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";
 import { type Pull, PullTally } from "./pull-progress.ts";
 import { pullPushedImage } from "./pull-pushed-image.ts";
+import { restartStalled } from "./restart-stalled.ts";
 
 export interface FoundImage extends ImageUse {
   /** The volume paths that the image declares. */
@@ -39,6 +41,7 @@ export class ImagePuller {
   fetchBlob: FetchBlob | undefined;
   ledger: ImageLedger | undefined;
   readonly #engine: Engine;
+  readonly #clock: Clock;
   readonly #ensuring: Map<string, Promise<FoundImage>> = new Map();
   /** The pulls in progress, by reference. */
   readonly #tallies: Map<string, PullTally> = new Map();
@@ -46,8 +49,9 @@ export class ImagePuller {
   readonly #awaited: Map<string, string> = new Map();
   #ahead: PullAhead | undefined;
 
-  constructor(engine: Engine) {
+  constructor(engine: Engine, clock: Clock) {
     this.#engine = engine;
+    this.#clock = clock;
   }
 
   /**
@@ -76,14 +80,13 @@ export class ImagePuller {
   /**
    * Pulls an image that no task needs yet, once no other pull is in progress. A task that needs the image takes the pull
    * over, after which `signal` has no effect. A task that pulls any other image interrupts it, and the result is false.
-   * `watch` is called with the pull's progress if the image is missing, and the pull starts when it resolves. It also gets a
-   * function that interrupts the pull, even after a takeover.
+   * `watch` is called with the pull's progress if the image is missing, and the pull starts when it resolves.
    */
   async pullAhead(
     reference: string,
     authentication: string,
     signal: AbortSignal,
-    watch: (tally: PullTally, interrupt: () => void) => Promise<void>,
+    watch: (tally: PullTally) => Promise<void>,
   ): Promise<boolean> {
     while (this.#ensuring.size > 0 || this.#ahead !== undefined)
       await orAborted(
@@ -93,7 +96,7 @@ export class ImagePuller {
     signal.throwIfAborted();
     const abort = new AbortController();
     const pulling = this.#find(reference, authentication, "missing", async (tally) => {
-      await watch(tally, () => abort.abort());
+      await watch(tally);
       return abort.signal;
     });
     const ahead = { reference, authentication, pulling, abort, isTakenOver: false };
@@ -175,10 +178,9 @@ export class ImagePuller {
         : await this.#engine.listImages().then(toImageNames, () => undefined);
     if (there === undefined)
       await this.#count(reference, async (tally) =>
-        this.#pull(reference, authentication, isRefreshed, {
-          tally,
-          signal: await beforePull(tally),
-        }),
+        restartStalled({ tally, signal: await beforePull(tally) }, this.#clock, (pull) =>
+          this.#pull(reference, authentication, isRefreshed, pull),
+        ),
       );
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
     const volumes = Object.keys(image?.Config.Volumes ?? {});

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger as log } from "../../base/log.ts";
@@ -10,7 +11,6 @@ import { Engine } from "./engine.ts";
 import { ImageLedger } from "./image-ledger.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { pullAhead } from "./pull-ahead.ts";
-import { PullTally } from "./pull-progress.ts";
 
 const gib = 2 ** 30;
 const [app, other] = ["a", "b"].map((digit) => `r.example/app@sha256:${digit.repeat(64)}`);
@@ -22,7 +22,7 @@ class Host {
   readonly #directory = makeTempDir();
   readonly #server = createServer(({ url = "" }, response) => this.#serve(url, response));
   readonly #engine = new Engine(join(this.#directory.path, "docker.sock"));
-  readonly images = new ImagePuller(this.#engine);
+  readonly images = new ImagePuller(this.#engine, this.clock);
   freeBytes = 50 * gib;
 
   async start(): Promise<void> {
@@ -128,35 +128,18 @@ test("a task does not inherit the failure of the pull that it has taken over", a
   expect(await task).toMatchObject({ id: `id of ${app}` });
 });
 
-test("a pull that stalls is interrupted, even if a task has taken it over", async () => {
+test("a pull that stalls is restarted, even if a task has taken it over", async () => {
   const outcome = host.pullAhead(app);
   const first = await host.nextPull();
-  const task = host.images.follow("web.1", app, host.images.ensure(app, ""));
-  const report = (current) =>
-    first.tell({ id: "layer", status: "Downloading", progressDetail: { current, total: 9 } });
-  first.tell({ id: "layer", status: "Pulling fs layer" });
-  for (const bytes of [1, 2, 3]) {
-    report(bytes);
-    await expect.poll(() => host.images.findPull("web.1")).toMatchObject({ bytes });
-    host.clock.advance(15_000);
+  const task = host.images.ensure(app, "");
+  const restarted = Promise.all([host.nextPull(), first.closed]);
+  for (let elapsedMs = 0; elapsedMs < 15_000; elapsedMs += 500) {
+    host.clock.advance(500);
+    await setImmediate();
   }
-  await host.clock.untilTimer();
-  expect(host.requested).toEqual([app]);
-  host.clock.advance(15_000);
-  const [second] = await Promise.all([host.nextPull(), first.closed]);
-  second.end();
+  (await restarted)[0].end();
   expect(await task).toMatchObject({ id: `id of ${app}` });
   expect(await outcome).toBe("pulled");
-});
-
-test("a repeated report is no progress", () => {
-  const tally = new PullTally();
-  tally.add({ id: "layer", status: "Pulling fs layer" });
-  const counts = [1, 1, 2].map((current) => {
-    tally.add({ id: "layer", status: "Downloading", progressDetail: { current, total: 9 } });
-    return tally.changeCount;
-  });
-  expect(counts).toEqual([2, 2, 3]);
 });
 
 test("a task's pull of another image goes first, and a task that has its image interrupts nothing", async () => {

@@ -14,8 +14,6 @@ import type { PullTally } from "./pull-progress.ts";
 /** Each attempt after an interruption costs a request for the manifest, which registries count. */
 const attemptsMax = 3;
 const diskCheckMs: Millis = 200;
-/** An engine waits on a dead connection forever, and so would a task that has taken the pull over. */
-const stallCheckMs: Millis = 15_000;
 /** An engine holds a layer both compressed and unpacked, which is typically two to three times as large. */
 const diskBytesPerLayerByte = 4;
 
@@ -32,7 +30,7 @@ export async function pullAhead(
   options: PullAheadOptions,
   canceled: AbortSignal,
 ): Promise<PullOutcome> {
-  const { clock, images, log, signatureKeys } = options;
+  const { images, log, signatureKeys } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any([canceled, stop.signal]);
   const labels = signatures === undefined ? {} : { [otherMarkers.signatures]: signatures };
@@ -41,12 +39,7 @@ export async function pullAhead(
   const disk = new DiskGuard(options, stop);
   try {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      const ended = new AbortController();
-      const pulling = images.pullAhead(image, registryAuth, signal, (tally, interrupt) => {
-        void watchForStall(tally, interrupt, clock, ended.signal);
-        return disk.watch(tally);
-      });
-      if (await pulling.finally(() => ended.abort())) {
+      if (await images.pullAhead(image, registryAuth, signal, (tally) => disk.watch(tally))) {
         if (disk.isWatching) log.info("pulled an image ahead of its task", { image });
         return "pulled";
       }
@@ -59,21 +52,6 @@ export async function pullAhead(
   } finally {
     stop.abort();
   }
-}
-
-async function watchForStall(
-  tally: PullTally,
-  stalled: () => void,
-  clock: Clock,
-  ended: AbortSignal,
-): Promise<void> {
-  let before: number;
-  do {
-    before = tally.changeCount;
-    await pause(clock, stallCheckMs, ended);
-    if (ended.aborted) return;
-  } while (tally.changeCount > before);
-  stalled();
 }
 
 /** Aborts a pull before it brings the disk close to pressure. An image's size is known only once its layers download. */

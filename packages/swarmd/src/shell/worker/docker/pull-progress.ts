@@ -13,6 +13,7 @@ interface Layer {
   bytes: number;
   /** Undefined until the download starts. */
   totalBytes: number | undefined;
+  isDownloaded: boolean;
   isComplete: boolean;
   lastReport?: string;
 }
@@ -44,6 +45,10 @@ export class PullTally {
     };
   }
 
+  get isDownloaded(): boolean {
+    return this.#layers.size > 0 && this.#layers.values().every((layer) => layer.isDownloaded);
+  }
+
   /** The compressed size of the layers that are being downloaded or unpacked. */
   get unfinishedBytes(): number {
     const layers = [...this.#layers.values()].filter(({ isComplete }) => !isComplete);
@@ -52,7 +57,12 @@ export class PullTally {
 
   add({ id = "", progressDetail, status }: PullLine): void {
     if (status === "Pulling fs layer" && this.#layers.size < layersMax)
-      this.#layers.set(id, { bytes: 0, totalBytes: undefined, isComplete: false });
+      this.#layers.set(id, {
+        bytes: 0,
+        totalBytes: undefined,
+        isDownloaded: false,
+        isComplete: false,
+      });
     const layer = this.#layers.get(id);
     if (layer === undefined) return;
     const report = `${status} ${progressDetail?.current}`;
@@ -63,9 +73,9 @@ export class PullTally {
       layer.totalBytes = progressDetail?.total;
     }
     layer.isComplete ||= status === "Pull complete" || status === "Already exists";
+    layer.isDownloaded ||= status === "Download complete" || layer.isComplete;
     // A small layer is downloaded without a report of its size.
-    if (status === "Download complete" || layer.isComplete)
-      layer.bytes = layer.totalBytes ??= layer.bytes;
+    if (layer.isDownloaded) layer.bytes = layer.totalBytes ??= layer.bytes;
   }
 }
 
