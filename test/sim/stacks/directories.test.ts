@@ -350,6 +350,7 @@ test.each([true, false])("a deployer changes the other services (home: %s)", asy
   await hosts.ctl("stack deploy", compose(1));
   await hosts.ctl("stack deploy other", web("./private"));
   if (!hasHome) hosts.swarm.write((tx) => succeed(removeRecord(tx, homeRecords, "shop")));
+  hosts.swarm.advance(1000);
   const files = { "compose.yaml": compose(2) };
   const result = await hosts.run({ line: "stack deploy", files, checkout: colleague, user });
   expect(result.exitCode, result.stderr).toBe(0);
