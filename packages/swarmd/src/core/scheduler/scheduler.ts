@@ -109,7 +109,9 @@ export class Scheduler implements Component {
     this.#rebalancer.start(store, now);
     const tasks = listInherited(store, term);
     for (const { id } of tasks) this.#leaving.note(id, store);
-    for (const task of tasks) this.#putTask(task, store, now);
+    // Whether a pending task is bound to one node depends on where the other tasks run.
+    const rank = ({ status }: Task): number => Number(status.state === "PENDING");
+    for (const task of tasks.toSorted((a, b) => rank(a) - rank(b))) this.#putTask(task, store, now);
     this.#letIn(store, now);
     this.#pass(store, now);
   }
