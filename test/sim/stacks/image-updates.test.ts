@@ -399,7 +399,7 @@ test("the notices of an automatic update say what has happened to the data", asy
     An automatic update of service saved to a newer db:1 has started
     An automatic update of service saved to a newer db:1 has failed
       the update is paused until you decide; the newer image may have changed the data in /data, and a backup was made first
-      run 'swarmctl task why saved'; if the previous image cannot read the data, roll back and then run 'swarmctl backup restore saved --id id' for the data of 2026-01-01T00:11:25Z
+      run 'swarmctl task why saved'; if the previous image cannot read the data, roll back and then run 'swarmctl backup restore saved --id id' for the data of 2026-01-01T00:11:23Z
     An automatic update of service web to a newer db:1 has started
     An automatic update of service web to a newer db:1 has failed
       the service returns to its previous image, and the newer one is not tried again

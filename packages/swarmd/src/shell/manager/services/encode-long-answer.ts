@@ -22,10 +22,11 @@ export async function encodeLongAnswer<Answer extends object>(
   const codec = getCodec<MessageName>(message);
   const encode = (fields: object): Uint8Array =>
     codec.encode(fields as Parameters<typeof codec.encode>[0]);
+  const empty = codec.create({});
   const parts = [encode({ ...answer, ...Object.fromEntries(lists.map(([name]) => [name, []])) })];
   for (const [name, list] of lists) {
     for (let from = 0; from < list.length; from += sliceObjectsMax) {
-      parts.push(encode({ [name]: list.slice(from, from + sliceObjectsMax) }));
+      parts.push(encode({ ...empty, [name]: list.slice(from, from + sliceObjectsMax) }));
       await setImmediate();
     }
   }
