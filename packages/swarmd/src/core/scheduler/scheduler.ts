@@ -324,8 +324,7 @@ export class Scheduler implements Component {
     this.#passAt = undefined;
     this.#awaited = undefined;
     const isWaitedFor = this.#groups.taskCount + this.#preassigned.size + this.#bound.size > 0;
-    // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would
-    // hang.
+    // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would hang.
     if (isWaitedFor) this.#nodes.refresh(store.find("node", { by: "all" }));
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     const changed = this.#nodes.takeChanged();
@@ -444,6 +443,9 @@ export class Scheduler implements Component {
       this.#groups.drop(group);
       return;
     }
+    // A slot's data can turn up while its task waits, as after the restore of a snapshot.
+    if (!this.#bound.has(sample.id) && mayHaveOwnNode(sample, store))
+      this.#bindTasksOf(sample.serviceId, store);
     group.setRules(this.#rules.build(sample, { view: store, nodes: this.#nodes }), store);
     const rejected = placeGroup(group, {
       view: store,
