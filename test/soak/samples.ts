@@ -1,4 +1,4 @@
-// Measures memory, descriptors and disk usage between operations, and writes the values to samples.tsv.
+// Measures memory, descriptors, threads and disk usage between operations, and writes the values to samples.tsv.
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run, say } from "../../scripts/lib/base/run.ts";
@@ -14,6 +14,8 @@ const allowances = {
   "rss-mib": 64,
   "heap-mib": 16,
   descriptors: 24,
+  /** The Go runtime of `dockerd` keeps the threads of its busiest moment. */
+  threads: 8,
   processes: 4,
   "state-mib": 4,
   /** One preallocated segment. */
@@ -96,6 +98,7 @@ export class Samples {
       /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
     this.#add(subject, "rss-mib", Number(kibibytes) / 1024);
     this.#add(subject, "descriptors", listDirectory(`/proc/${pid}/fd`).length);
+    this.#add(subject, "threads", listDirectory(`/proc/${pid}/task`).length);
     return subject;
   }
 
