@@ -14,11 +14,13 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { systemClock } from "${source}../../base/clock.ts";
+import { ContainerRedirects } from "${source}dns/container-redirects.ts";
 import { setUpStandbyEverywhere } from "${source}dns/standby.ts";
 import { RestartGuard } from "${source}dns/restart-guard.ts";
 import { KernelMonitor } from "${source}kernel-monitor.ts";
 import { changeRules } from "${source}kernel-tools.ts";
-import { bindInside, connectInside } from "${source}namespace-sockets.ts";
+import { bindInside, connectInside, listenInside } from "${source}namespace-sockets.ts";
 import { tryLibrary } from "${source}rule-library.ts";
 const run = (script) => execFileSync("sh", ["-ec", script]).toString().trim();
 const path = "/run/netns/net";
@@ -112,6 +114,28 @@ test.runIf(isPossible)("preparing an upgrade leaves held queries to the next ser
     print(await Promise.race([query.then(([message]) => message), setTimeout(10_000, "lost")]));
     process.exit();`);
   expect(lines).toEqual(["query"]);
+});
+
+test.runIf(isPossible)("a container that has flushed its rules gets its DNS back", async () => {
+  const lines = await runProgram(`
+    run("ip -n net link set lo up");
+    bindInside(path, "127.0.0.11", 4001);
+    await listenInside(path, "127.0.0.11", 4002);
+    const readRules = () => run("ip netns exec net nft list ruleset");
+    const { promise: completion, resolve: completed } = Promise.withResolvers();
+    const containers = new ContainerRedirects({ clock: systemClock, changed() {}, completed });
+    const endpoint = { address: "10.0.0.2", serverAddress: "10.0.0.1", hasVersion4: true };
+    await containers.join(path, endpoint, { iface: "moved", isTrusted: false });
+    await completion;
+    const before = readRules();
+    run("ip netns exec net nft flush ruleset");
+    // Confined containers cannot have done this, so they cost nothing.
+    await containers.check(() => true);
+    print(readRules() === "");
+    await containers.check(() => false);
+    print(before.includes(":4001"), readRules() === before);
+    process.exit();`);
+  expect(lines).toEqual(["true", "true,true"]);
 });
 
 describe.runIf(isPossible)("swarmd's process", () => {

@@ -320,6 +320,11 @@ export class OverlayNetworks implements HostNetworks {
     return places.some(({ addresses }) => addresses.map(bare).includes(address));
   }
 
+  /** A standalone container's privileges are unknown. */
+  #isConfined(address: string): boolean {
+    return this.#met.get(address)?.isConfined === true && !this.#isReserved(address);
+  }
+
   async leave(): Promise<void> {
     const { engine } = this.#options;
     // Run this while the driver is still available to the engine. A network is removed only on the second call.
@@ -398,7 +403,7 @@ export class OverlayNetworks implements HostNetworks {
       checked: (absentAddresses, isUnchanged) => {
         const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
         void repairEngine(engine, { addresses: absentAddresses, isLost }, log);
-        void this.#dns.prune();
+        void this.#dns.checkContainers((address) => this.#isConfined(address));
         this.attached.checked(absentAddresses);
         this.#meshTasks.checked(isUnchanged);
       },
@@ -414,8 +419,7 @@ export class OverlayNetworks implements HostNetworks {
       attached: this.attached,
       dns: this.#dns,
       isMet: (address) => this.#met.has(address) || this.#isReserved(address),
-      isConfined: (address) =>
-        this.#met.get(address)?.isConfined === true && !this.#isReserved(address),
+      isConfined: (address) => this.#isConfined(address),
       left: (address) => {
         this.#met.delete(address);
         this.#meshTasks.forget(address);

@@ -96,12 +96,17 @@ export class ContainerRedirects {
     if (stale.length > 0) this.#update();
   }
 
-  /** Removes containers that disappeared without a notification from the engine. */
-  async prune(): Promise<void> {
+  /**
+   * Removes containers that disappeared without a notification from the engine. Rewrites the rules of those that may change
+   * their own, because a VPN client, for example, begins with `nft flush ruleset`.
+   */
+  async check(isConfined: (address: string) => boolean): Promise<void> {
     for (const container of this.all) {
       await container.settled;
-      if (inspectSandbox(container.sandbox) === "visible") continue;
-      for (const { endpointId } of container.endpoints) await this.leave(endpointId);
+      if (inspectSandbox(container.sandbox) !== "visible")
+        for (const { endpointId } of container.endpoints) await this.leave(endpointId);
+      else if (!container.endpoints.every(({ address }) => isConfined(address)))
+        await container.refresh().catch(this.#options.completed);
     }
   }
 

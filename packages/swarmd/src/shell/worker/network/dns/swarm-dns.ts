@@ -158,9 +158,9 @@ export class SwarmDns {
     });
   }
 
-  /** Forgets containers that disappeared without a notification from the engine. */
-  async prune(): Promise<void> {
-    await this.#containers.prune();
+  /** Call this periodically. `isConfined` tells whether the container with an address is unable to change its rules. */
+  async checkContainers(isConfined: (address: string) => boolean): Promise<void> {
+    await this.#containers.check(isConfined);
   }
 
   /** Call this before the task's container starts. */
