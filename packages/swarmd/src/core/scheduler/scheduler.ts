@@ -9,13 +9,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { drainedFrom } from "@swarmkit/spec/clusters";
-import {
-  describeLackedFiles,
-  describeMissingCopy,
-  placeLaterData,
-  sharedSite,
-  tracksSlots,
-} from "@swarmkit/spec/data-model";
+import { sharedSite, tracksSlots } from "@swarmkit/spec/data-model";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { claimVolumes } from "../local-data/claim-volumes.ts";
@@ -40,6 +34,7 @@ import { NodeSet } from "./node-set.ts";
 import { affectsOwnNodes, chooseOwnNode, mayHaveOwnNode, type NodeDecision } from "./own-node.ts";
 import { PendingGroups } from "./pending-groups.ts";
 import { placeGroup } from "./place-group.ts";
+import { PreassignedTasks } from "./preassigned-tasks.ts";
 import { Rebalancer, type RebalancerOptions } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
 import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
@@ -69,8 +64,7 @@ export class Scheduler implements Component {
   readonly #holds = new RestoreHolds();
   readonly #leaving = new LeavingTasks();
   readonly #groups = new PendingGroups();
-  /** The node ID of each pending task that is tied to a node (global services), by task ID. */
-  readonly #preassigned = new Map<string, string>();
+  readonly #preassigned = new PreassignedTasks();
   /** Pending tasks that may belong on one node. A task is also in a group while it may go elsewhere. */
   readonly #bound = new Set<string>();
   #isBoundDue = false;
@@ -86,10 +80,6 @@ export class Scheduler implements Component {
   /** Whether the last pass has filled its batch. Only a tick resumes it, because commits arrive many at a time. */
   #isCutShort = false;
   readonly #rebalancer: Rebalancer;
-  /** The entries of `#preassigned` that have not been tried since they were added. */
-  readonly #untriedPreassigned = new Set<string>();
-  /** The preassigned tasks whose data is in doubt. */
-  readonly #awaitingData = new Set<string>();
   #passAt: Millis | undefined;
   readonly #addresses: NodeAddresses;
   readonly #isPlan: boolean;
@@ -153,7 +143,7 @@ export class Scheduler implements Component {
   }
 
   get #hasWork(): boolean {
-    if (this.#groups.hasUntried || this.#untriedPreassigned.size > 0) return true;
+    if (this.#groups.hasUntried || this.#preassigned.hasUntried) return true;
     if (this.#areRulesStale || this.#shiftedIds.size > 0) return true;
     return this.#isBoundDue || this.#nodes.hasChanged || this.#volumes.hasChanged;
   }
@@ -188,8 +178,7 @@ export class Scheduler implements Component {
         if (task.status.state === "PENDING" && isWanted(task)) this.#putWaiting(task, store, now);
     }
     this.#isBoundDue ||= this.#bound.size > 0 && affectsOwnNodes(event);
-    if (this.#awaitingData.size > 0 && affectsOwnNodes(event))
-      for (const taskId of this.#awaitingData) this.#untriedPreassigned.add(taskId);
+    this.#preassigned.observe(event);
   }
 
   #learnRules(event: StoreEvent, store: Batch): void {
@@ -289,10 +278,8 @@ export class Scheduler implements Component {
   }
 
   #enqueue(task: Task, store: Batch): void {
-    if (task.nodeId !== "") {
-      this.#preassigned.set(task.id, task.nodeId);
-      this.#untriedPreassigned.add(task.id);
-    } else if (mayHaveOwnNode(task, store) || this.#findFollowed(task, store) !== undefined) {
+    if (task.nodeId !== "") this.#preassigned.add(task);
+    else if (mayHaveOwnNode(task, store) || this.#findFollowed(task, store) !== undefined) {
       this.#bound.add(task.id);
       this.#isBoundDue = true;
     } else this.#joinGroup(task, store);
@@ -313,8 +300,6 @@ export class Scheduler implements Component {
   #dropWaiting(taskId: string): void {
     this.#gate.drop(taskId);
     this.#preassigned.delete(taskId);
-    this.#untriedPreassigned.delete(taskId);
-    this.#awaitingData.delete(taskId);
     this.#bound.delete(taskId);
     this.#groups.leave(taskId);
   }
@@ -329,10 +314,8 @@ export class Scheduler implements Component {
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     const changed = this.#nodes.takeChanged();
     const volumes = this.#volumes.takeChanged();
-    if (volumes.size > 0) this.#retryForVolumes(store);
-    if (this.#areRulesStale || this.#shiftedIds.size > 0) {
-      for (const taskId of this.#preassigned.keys()) this.#untriedPreassigned.add(taskId);
-    }
+    if (volumes.size > 0) this.#preassigned.retryForVolumes(store);
+    if (this.#areRulesStale || this.#shiftedIds.size > 0) this.#preassigned.retryAll();
     this.#isBoundDue = false;
     const place = (isDue: Turn): void => {
       this.#tryPreassigned(isDue, changed, store, now);
@@ -359,36 +342,17 @@ export class Scheduler implements Component {
     this.#groups.explain(store, now);
   }
 
-  /** Retries preassigned tasks that may be waiting for a volume. */
-  #retryForVolumes(store: Batch): void {
-    for (const taskId of this.#preassigned.keys()) {
-      const task = store.get("task", taskId);
-      if (task !== undefined && clusterMounts(task).length > 0)
-        this.#untriedPreassigned.add(taskId);
-    }
-  }
-
   #tryPreassigned(isDue: Turn, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
-    for (const [taskId, nodeId] of [...this.#preassigned]) {
-      if (store.isFull) return;
-      if (!this.#untriedPreassigned.has(taskId) && !changed.has(nodeId)) continue;
-      const task = store.get("task", taskId);
-      if (task !== undefined && !isDue(task)) continue;
-      this.#untriedPreassigned.delete(taskId);
-      const node = this.#nodes.get(nodeId);
+    for (const task of this.#preassigned.takeDue(isDue, changed, store)) {
+      const node = this.#nodes.get(task.nodeId);
       // If the node does not exist, the task waits until the node appears or the orchestrator removes the task.
-      if (task === undefined || node === undefined) continue;
+      if (node === undefined) continue;
       const filters = this.#filtersForOne(task, store);
       const verdict = judge(filters, node);
-      // A plan precedes the user's consent to a split.
-      const doubt =
-        placeLaterData(store, task)?.doubt ??
-        describeMissingCopy(store, task) ??
-        (this.#isPlan ? undefined : describeLackedFiles(store, task));
-      if (doubt !== undefined) this.#awaitingData.add(taskId);
+      const doubt = this.#preassigned.checkData(task, store, this.#isPlan);
       const obstacle = verdict === undefined ? doubt : explainFailures(filters, [verdict]);
       if (obstacle === undefined) this.#assign(task, node, store, now);
-      else describeFailure(taskId, obstacle, store, now);
+      else describeFailure(task.id, obstacle, store, now);
     }
   }
 
