@@ -58,7 +58,7 @@ describe("when a later volume turns up while its slot waits for any node", () =>
 
   function addFreeNode(): void {
     harness.create("node", aNode({ id: "node-2" }));
-    harness.advance(0);
+    harness.advance(100);
   }
 
   test("the task does not start without the volume", () => {
@@ -67,5 +67,23 @@ describe("when a later volume turns up while its slot waits for any node", () =>
     reportLaterVolume(1);
     addFreeNode();
     expect(harness.get("task", "db-1").nodeId).toBe("");
+  });
+
+  test("the task reports the new reason, although nothing else is committed", () => {
+    harness.start();
+    createTask("db-1", "PENDING");
+    reportLaterVolume(1);
+    addFreeNode();
+    expect(harness.get("task", "db-1").status.err).toContain("it is on one");
+  });
+
+  test("the task also waits if the first task of its group was already bound", () => {
+    createFollower();
+    harness.start();
+    createTask("db-1", "PENDING");
+    createTask("db-2", "PENDING", { slot: 2 });
+    reportLaterVolume(2);
+    addFreeNode();
+    expect(["db-1", "db-2"].map((id) => harness.get("task", id).nodeId)).toEqual(["node-2", ""]);
   });
 });

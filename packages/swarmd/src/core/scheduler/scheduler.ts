@@ -407,9 +407,6 @@ export class Scheduler implements Component {
       this.#groups.drop(group);
       return;
     }
-    // A slot's data can turn up while its task waits, as after the restore of a snapshot.
-    if (!this.#bound.has(sample.id) && mayHaveOwnNode(sample, store))
-      this.#bindTasksOf(sample.serviceId, store);
     group.setRules(this.#rules.build(sample, { view: store, nodes: this.#nodes }), store);
     const rejected = placeGroup(group, {
       view: store,
@@ -421,13 +418,7 @@ export class Scheduler implements Component {
         ...this.#findAwaited(store).avoid(sample),
       ],
       assign: (taskId, task, node) => {
-        // An earlier assignment of this pass may have put the task's volumes on a node.
-        const own = task && this.#bound.has(taskId) && this.#chooseOwnNode(task, store, now);
-        if (own && own.kind !== "anywhere") {
-          this.#groups.leave(taskId);
-          this.#isBoundDue = true;
-          return false;
-        }
+        if (task !== undefined && this.#divertToOwnNode(task, store, now)) return false;
         const isAssigned = task !== undefined && this.#assign(task, node, store, now);
         if (!isAssigned) this.#dropWaiting(taskId);
         return isAssigned;
@@ -436,6 +427,21 @@ export class Scheduler implements Component {
     if (group.tasks.size === 0 || store.isFull) return;
     group.block(rejected);
     this.#groups.markUnexplained(group);
+  }
+
+  /** Takes the task out of its group and returns true if it may no longer go to any node. */
+  #divertToOwnNode(task: Task, store: Batch, now: Millis): boolean {
+    // A slot's data can turn up while its task waits, as after the restore of a snapshot.
+    const wasBound = this.#bound.has(task.id);
+    if (!wasBound && !mayHaveOwnNode(task, store)) return false;
+    this.#bound.add(task.id);
+    // An earlier assignment of this pass may also have put the task's volumes on a node.
+    if (this.#chooseOwnNode(task, store, now).kind === "anywhere") return false;
+    this.#groups.leave(task.id);
+    this.#isBoundDue = true;
+    // The commit of that assignment starts the next pass. Without one, this pass may write nothing.
+    if (!wasBound) this.#passAt = earliest([this.#passAt, now + massWaitMs]);
+    return true;
   }
 
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
