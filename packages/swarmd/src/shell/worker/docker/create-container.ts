@@ -64,9 +64,9 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   const spec = task.spec.container;
   if (spec === undefined) throw new Error(`task ${task.id} has no container spec`);
   const policy = readTaskPolicy(pullPolicy, spec);
-  const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
+  const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy, signal);
   const name = taskName(creation.wholeTask);
-  const image = await images.follow(name, spec.image, orAborted(ensuring, signal));
+  const image = await images.follow(name, spec.image, ensuring);
   const named = nameVolumes(
     leaveMovedVolumesEmpty(creation.wholeTask),
     creation.member,

@@ -176,7 +176,7 @@ export class DockerExecutor implements Executor {
     this.#clock = clock;
     this.#usage = new ContainerUsage(socketPath, clock);
     this.#sidecars = new SidecarFinder(this.#engine);
-    this.#images = new ImagePuller(this.#engine, clock);
+    this.#images = new ImagePuller(this.#engine, clock, log);
     this.#logRetention = new LogRetention(this.#engine);
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({

@@ -4,6 +4,7 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { silentLogger } from "../../base/log.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import { Engine } from "./engine.ts";
 import { ImagePuller } from "./image-puller.ts";
@@ -63,7 +64,7 @@ test.each([
 ])("a pull is rejected when %s", async (_, answer, why) => {
   pull = answer;
   await expect(
-    new ImagePuller(engine, new ManualClock()).ensure("r.example/shop:1", ""),
+    new ImagePuller(engine, new ManualClock(), silentLogger).ensure("r.example/shop:1", ""),
   ).rejects.toMatchObject({
     code: "rejected",
     message: `No such image: r.example/shop:1 (it is not on this node, and pulling it failed: ${why})`,
@@ -85,7 +86,7 @@ test.each([
   isStaying = false;
   pull = answer;
   await expect(
-    new ImagePuller(engine, new ManualClock()).ensure("r.example/shop:1", ""),
+    new ImagePuller(engine, new ManualClock(), silentLogger).ensure("r.example/shop:1", ""),
   ).rejects.toMatchObject({
     code: "unavailable",
   });
@@ -99,7 +100,7 @@ test("the engine gets a service's credentials only for the registry that they na
   };
   const auth = btoa(JSON.stringify({ username: "u", password: "p", serveraddress: "r.example" }));
   for (const image of ["r.example/web:1", "other.example/web:1"]) {
-    await new ImagePuller(engine, new ManualClock()).ensure(image, auth);
+    await new ImagePuller(engine, new ManualClock(), silentLogger).ensure(image, auth);
   }
   expect(sent).toEqual([auth, btoa("{}")]);
 });
@@ -117,7 +118,7 @@ test("a task's pull is reported while the task waits for it", async () => {
   ];
   const asked = Promise.withResolvers<ServerResponse>();
   pull = asked.resolve;
-  const puller = new ImagePuller(engine, new ManualClock());
+  const puller = new ImagePuller(engine, new ManualClock(), silentLogger);
   const pulled = puller.follow("web.1.x", "shop:1", puller.ensure("shop:1", ""));
   const response = await asked.promise;
   const find = () => puller.findPull("web.1.x");

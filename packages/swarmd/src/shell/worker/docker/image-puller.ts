@@ -10,6 +10,7 @@ import type { ContainerCreateOptions, ImageInfo } from "dockerode";
 import type { ImageHealthCheck } from "../../../core/container/health-monitor.ts";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
 import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type FetchBlob, type PullProgress } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
@@ -42,16 +43,20 @@ export class ImagePuller {
   ledger: ImageLedger | undefined;
   readonly #engine: Engine;
   readonly #clock: Clock;
+  readonly #log: Logger;
   readonly #ensuring: Map<string, Promise<FoundImage>> = new Map();
   /** The pulls in progress, by reference. */
   readonly #tallies: Map<string, PullTally> = new Map();
   /** The reference that each task is waiting for, by the task's name. */
   readonly #awaited: Map<string, string> = new Map();
+  /** The calls of `ensure` that are still waiting. */
+  readonly #waiters: Set<{ readonly reference: string }> = new Set();
   #ahead: PullAhead | undefined;
 
-  constructor(engine: Engine, clock: Clock) {
+  constructor(engine: Engine, clock: Clock, log: Logger) {
     this.#engine = engine;
     this.#clock = clock;
+    this.#log = log;
   }
 
   /**
@@ -59,12 +64,14 @@ export class ImagePuller {
    * SwarmKit pulls before every container creation, which delays each task by seconds when the registry is unreachable.
    * An updated tag is still picked up if the reference includes the digest.
    *
-   * Throws a `rejected` error if the pull fails.
+   * Throws a `rejected` error if the pull fails. `signal` ends only the wait, because the task's replacement is likely to
+   * need the same image.
    */
   async ensure(
     reference: string,
     authentication: string,
     policy: PullPolicy = "missing",
+    signal?: AbortSignal,
   ): Promise<FoundImage> {
     // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
     const key = JSON.stringify([reference, authentication, policy]);
@@ -74,7 +81,13 @@ export class ImagePuller {
         this.#ensuring.delete(key),
       );
     this.#ensuring.set(key, ensuring);
-    return await ensuring;
+    const waiter = { reference };
+    this.#waiters.add(waiter);
+    try {
+      return await (signal ? orAborted(ensuring, signal) : ensuring);
+    } finally {
+      this.#waiters.delete(waiter);
+    }
   }
 
   /**
@@ -178,14 +191,25 @@ export class ImagePuller {
         : await this.#engine.listImages().then(toImageNames, () => undefined);
     if (there === undefined)
       await this.#count(reference, async (tally) =>
-        restartStalled({ tally, signal: await beforePull(tally) }, this.#clock, (pull) =>
-          this.#pull(reference, authentication, isRefreshed, pull),
+        restartStalled(
+          { tally, signal: await beforePull(tally) },
+          this.#clock,
+          (pull) => this.#pull(reference, authentication, isRefreshed, pull),
+          () => this.#handleStall(reference),
         ),
       );
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
     const volumes = Object.keys(image?.Config.Volumes ?? {});
     const [names, healthCheck] = [listImageNames(image ?? {}), toHealthCheck(image?.Config)];
     return { id: image?.Id ?? "", names, reference, before, volumes, healthCheck };
+  }
+
+  /** Ends a pull that no task waits for, because it blocks every pull ahead. A task that joins it just then retries. */
+  #handleStall(reference: string): void {
+    const isNeeded = this.#waiters.values().some((waiter) => waiter.reference === reference);
+    const action = isNeeded ? "restarting it" : "canceling it, because no task needs the image";
+    this.#log.warn(`an image pull has stalled; ${action}`, { image: reference });
+    if (!isNeeded) throw new ExecutorError("unavailable", `the pull of ${reference} has stalled`);
   }
 
   /** Tasks with different credentials pull separately, and then the last pull stands for all of them. */

@@ -22,7 +22,11 @@ class Host {
   readonly #directory = makeTempDir();
   readonly #server = createServer(({ url = "" }, response) => this.#serve(url, response));
   readonly #engine = new Engine(join(this.#directory.path, "docker.sock"));
-  readonly images = new ImagePuller(this.#engine, this.clock);
+  readonly warnings: unknown[] = [];
+  readonly images = new ImagePuller(this.#engine, this.clock, {
+    ...log,
+    warn: (_, fields) => void this.warnings.push(fields),
+  });
   freeBytes = 50 * gib;
 
   async start(): Promise<void> {
@@ -60,6 +64,14 @@ class Host {
       response.end();
     };
     return { image, tell, end, closed: once(response, "close") };
+  }
+
+  /** Lets enough time pass for a silent pull to count as stalled. */
+  async stall(): Promise<void> {
+    for (let elapsedMs = 0; elapsedMs < 15_000; elapsedMs += 500) {
+      this.clock.advance(500);
+      await setImmediate();
+    }
   }
 
   #serve(url: string, response: ServerResponse): void {
@@ -133,12 +145,31 @@ test("a pull that stalls is restarted, even if a task has taken it over", async 
   const first = await host.nextPull();
   const task = host.images.ensure(app, "");
   const restarted = Promise.all([host.nextPull(), first.closed]);
-  for (let elapsedMs = 0; elapsedMs < 15_000; elapsedMs += 500) {
-    host.clock.advance(500);
-    await setImmediate();
-  }
+  await host.stall();
   (await restarted)[0].end();
   expect(await task).toMatchObject({ id: `id of ${app}` });
+  expect(await outcome).toBe("pulled");
+  expect(host.warnings).toEqual([{ image: app }]);
+});
+
+test("a pull that stalls fails if no task has taken it over", async () => {
+  const outcome = host.pullAhead(app);
+  await host.nextPull();
+  const restarted = host.nextPull().then(() => "restarted");
+  await host.stall();
+  expect(await Promise.race([outcome, restarted])).toBe("failed");
+});
+
+test("the stalled pull of a task that has been removed does not block later pulls", async () => {
+  const removal = new AbortController();
+  const task = host.images.ensure(other, "", "missing", removal.signal);
+  await host.nextPull();
+  removal.abort();
+  void task.catch(() => undefined);
+  const outcome = host.pullAhead(app);
+  const [next] = await Promise.all([host.nextPull(), host.stall()]);
+  expect(next.image).toBe(app);
+  next.end();
   expect(await outcome).toBe("pulled");
 });
 

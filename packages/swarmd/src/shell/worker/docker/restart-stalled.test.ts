@@ -11,7 +11,7 @@ async function listAttempts(report, canceledAt = Infinity) {
   const [clock, cancel] = [new ManualClock({ isEager: true }), new AbortController()];
   const [startMs, starts] = [clock.now(), []];
   const pull = { tally: new PullTally(), signal: cancel.signal };
-  await restartStalled(pull, clock, async ({ signal, tally }) => {
+  const attempt = async ({ signal, tally }) => {
     starts.push(Math.round((clock.now() - startMs) / 1000));
     for (let second = 0; second < 100; second += 1) {
       for (const line of report(second, starts.length)) tally.add({ id: "layer", ...line });
@@ -19,7 +19,8 @@ async function listAttempts(report, canceledAt = Infinity) {
       if (clock.now() - startMs >= canceledAt * 1000) cancel.abort();
       signal.throwIfAborted();
     }
-  }).catch(() => starts.push("failed"));
+  };
+  await restartStalled(pull, clock, attempt, () => undefined).catch(() => starts.push("failed"));
   return starts;
 }
 

@@ -7,10 +7,12 @@ import type { Pull } from "./pull-progress.ts";
 /** Doubles with each restart, so that a registry that is only slow to respond gets the time that it needs. */
 const firstPatienceMs: Millis = 15_000;
 
+/** `stalled` is called before each restart, and throws to end the pull instead. */
 export async function restartStalled(
   { signal, tally }: Pull,
   clock: Clock,
   attempt: (pull: Pull) => Promise<void>,
+  stalled: () => void,
 ): Promise<void> {
   for (let patienceMs = firstPatienceMs; ; patienceMs *= 2) {
     const stall = new AbortController();
@@ -26,5 +28,6 @@ export async function restartStalled(
     }
     await Promise.allSettled([pulling]);
     signal?.throwIfAborted();
+    stalled();
   }
 }
