@@ -125,7 +125,9 @@ test.runIf(isPossible)("a container that has flushed its rules gets its DNS back
     const { promise: completion, resolve: completed } = Promise.withResolvers();
     const containers = new ContainerRedirects({ clock: systemClock, changed() {}, completed });
     const endpoint = { address: "10.0.0.2", serverAddress: "10.0.0.1", hasVersion4: true };
-    await containers.join(path, endpoint, { iface: "moved", isTrusted: false });
+    const joining = { iface: "moved", isTrusted: false };
+    await containers.join("/run/netns/stuck", { ...endpoint, address: "10.0.0.3" }, joining);
+    await containers.join(path, endpoint, joining);
     await completion;
     const before = readRules();
     run("ip netns exec net nft flush ruleset");
@@ -133,9 +135,9 @@ test.runIf(isPossible)("a container that has flushed its rules gets its DNS back
     await containers.check(() => true);
     print(readRules() === "");
     await containers.check(() => false);
-    print(before.includes(":4001"), readRules() === before);
+    print(before.includes(":4001"), readRules() === before, containers.all[0].isBusy);
     process.exit();`);
-  expect(lines).toEqual(["true", "true,true"]);
+  expect(lines).toEqual(["true", "true,true,true"]);
 });
 
 describe.runIf(isPossible)("swarmd's process", () => {

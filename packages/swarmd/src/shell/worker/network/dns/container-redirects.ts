@@ -102,11 +102,12 @@ export class ContainerRedirects {
    */
   async check(isConfined: (address: string) => boolean): Promise<void> {
     for (const container of this.all) {
-      await container.settled;
+      // A start can hang for minutes. The next check covers it, and also repeats a refresh that fails.
+      if (container.isBusy) continue;
       if (inspectSandbox(container.sandbox) !== "visible")
         for (const { endpointId } of container.endpoints) await this.leave(endpointId);
       else if (!container.endpoints.every(({ address }) => isConfined(address)))
-        await container.refresh().catch(this.#options.completed);
+        await container.refresh().catch(() => undefined);
     }
   }
 

@@ -60,11 +60,16 @@ export class RedirectedContainer {
   endpoints: readonly ContainerEndpoint[];
   #last: Promise<unknown> = Promise.resolve();
   #lastRequired: Promise<unknown> = Promise.resolve();
+  #queuedCount = 0;
 
   constructor(sandbox: string, endpoints: readonly ContainerEndpoint[], clock: Clock) {
     this.sandbox = sandbox;
     this.endpoints = endpoints;
     this.#clock = clock;
+  }
+
+  get isBusy(): boolean {
+    return this.#queuedCount > 0;
   }
 
   /** Resolves when no rule update is in progress. */
@@ -164,7 +169,10 @@ export class RedirectedContainer {
   }
 
   #enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#last.then(work);
+    this.#queuedCount += 1;
+    const result = this.#last.then(work).finally(() => {
+      this.#queuedCount -= 1;
+    });
     this.#last = result.catch(() => undefined);
     return result;
   }
