@@ -27,7 +27,7 @@ import { stackOf } from "../stack/labels.ts";
 import { cacheByIdentity } from "../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../update-state.ts";
 import { adviseMembers, adviseSharing } from "./advise-writers.ts";
-import { listAliases } from "./export-aliases.ts";
+import { exportOf, listAliases } from "./export-aliases.ts";
 import { startToMeet } from "./meeting-writers.ts";
 import {
   countReplicas,
@@ -292,15 +292,6 @@ const listSources = cacheByIdentity((spec: ServiceSpec) =>
     return own.concat(exportOf(mount) ?? []);
   }),
 );
-
-/** Volumes with different names can lead to the same directory of a file server. */
-function exportOf({ volumeOptions }: Mount): string | undefined {
-  const { device = "", o = "", type = "" } = volumeOptions?.driverConfig?.options ?? {};
-  if (!/^(nfs4?|cifs)$/.test(type) || device === "" || device.includes("{{")) return undefined;
-  const [, server = ""] = device.startsWith(":") ? (/(?:^|,)addr=([^,]*)/.exec(o) ?? []) : [];
-  const segments = `${server}${device}/${volumeOptions?.subpath ?? ""}`.split("/");
-  return `${type.slice(0, 3)}:${segments.filter(Boolean).join("/")}`;
-}
 
 function listWrittenSources(spec: ServiceSpec): readonly string[] {
   return (spec.task.container?.mounts ?? [])

@@ -1,6 +1,6 @@
 // Hosts can mount one export at different paths, so the paths of two writers can differ although their data does not.
 
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { hostPathOf, isDataPath, isWithin } from "../local-data/directories.ts";
 import { listDirectories } from "../local-data/directory-locator.ts";
 import { protectsData } from "../local-data/protection.ts";
@@ -40,6 +40,15 @@ export function listAliases(
     }),
   );
   return [...new Set(aliases.map(normalizeTarget))];
+}
+
+/** Volumes with different names can lead to the same directory of a file server. */
+export function exportOf({ volumeOptions }: Mount): string | undefined {
+  const { device = "", o = "", type = "" } = volumeOptions?.driverConfig?.options ?? {};
+  if (!/^(nfs4?|cifs)$/.test(type) || device === "" || device.includes("{{")) return undefined;
+  const [, server = ""] = device.startsWith(":") ? (/(?:^|,)addr=([^,]*)/.exec(o) ?? []) : [];
+  const segments = `${server}${device}/${volumeOptions?.subpath ?? ""}`.split("/");
+  return `${type.slice(0, 3)}:${segments.filter(Boolean).join("/")}`;
 }
 
 function listWrittenPaths(spec: ServiceSpec): readonly string[] {
