@@ -263,6 +263,11 @@ test.each([
     4006729,
     "wait 1; safe; file accept db /a=/srv/files/sub; file accept web /a=own; file accept web /c=/srv/files/sub; file no web roles=/a=scratch; writing file accept db /a=own; file script web remove; file accept web /a=own:ro /b=/srv/photos; wait 6; file yes web remove; file accept web /a=own:ro method=pause roles=none host=h2",
   ],
+  [
+    "a global writer's task on a new node does not join the old one on a share unasked",
+    4011557,
+    "wait 1; safe; file accept db /a=/mnt/share/files method=pause mode=global host=h1; file yes db host=h3; file accept db rollback; wait 1; docker db roles=/a=scratch; flags yes db replicas=2; writing file no db /b=own",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

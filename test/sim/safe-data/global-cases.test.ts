@@ -39,6 +39,21 @@ test.each([
     "file accept db /a=/srv/files mode=global host=h3; file accept web /a=/srv/files; safe; file accept db host=any; wait 12",
     { accepted: 2 },
   ],
+  [
+    "a global writer on a share needs consent to change nodes",
+    "safe; file accept db /a=/mnt/share/files mode=global host=h1; file script db host=h3",
+    { refused: 1, started: 1 },
+  ],
+  [
+    "a global writer changes nodes without consent if the share is marked",
+    "safe; file accept db /a=/mnt/share/files roles=/a=shared mode=global host=h1; file script db host=h3",
+    { refused: 0, started: 2 },
+  ],
+  [
+    "a global writer on a share changes nodes without consent once it has stopped",
+    "safe; file accept db /a=/mnt/share/files mode=global host=h1; ctl script stop -p shop db; wait 4; file script db host=h3",
+    { refused: 0, started: 2 },
+  ],
   ...["any", "h1"].map((host): [string, string, object] => [
     `a move without a copy leaves a global writer on ${host} its data`,
     `safe; file accept db /a=own mode=global host=${host}; file accept web /a=own host=h1; file accept web host=any; ctl accept service move shop_web.1 h3 --no-copy; wait 6; crash db; crash web; wait 6`,
@@ -139,6 +154,7 @@ describe.each([
       ["h1", "h3"],
     ],
     ["are old where it may no longer run", `${written}; file accept db host=h2`, ["h1", "h3"]],
+    ],
     ["are not old while it runs on them", written, []],
   ])("%s", async (_, steps, hosts) => {
     expect(await listOld(steps)).toEqual(hosts);

@@ -41,6 +41,7 @@ import {
 import { listProposedBindings } from "./owned-data.ts";
 import { findNamesake } from "./predecessors.ts";
 import type { Objection, Proposal, ProposedService } from "./proposal.ts";
+import { findRelocatedWriter } from "./relocated-writers.ts";
 import { type DataChange, nameRisk } from "./risks.ts";
 import { areApart, comparedServicesMax, nameBoth } from "./volume-rules.ts";
 
@@ -162,10 +163,11 @@ function countWriters(
 }
 
 function findAddedReplicas(
-  { after, before, name }: ProposedService,
+  change: ProposedService,
   mount: Mount,
   proposal: Proposal,
 ): readonly DataChange[] {
+  const { after, before, name } = change;
   const source = sourceOf(after, mount, 1);
   const isProtected = protectsData(proposal.state, after);
   const kind = { isLocal: isPerNode(after, mount, proposal), isProtected };
@@ -176,6 +178,11 @@ function findAddedReplicas(
     countWriters(after, mount, kind, proposal),
     before && old ? countWriters(before.spec, old, kind, proposal) : 0,
   ];
+  if (after.global && count === 1 && countBefore === 1) {
+    const everywhere = { ...after, task: { ...after.task, placement: undefined } };
+    const isOneCopy = countWriters(everywhere, mount, kind, proposal) > 1;
+    return isOneCopy ? findRelocatedWriter(change, mount, proposal) : [];
+  }
   if (count <= Math.max(1, countBefore)) return [];
   const own = `${hostPathOf(mount) ? "a volume such as data" : mount.source}-{{.Task.Slot}}`;
   const [several, one] = isRun(after)
