@@ -268,6 +268,11 @@ test.each([
     4011557,
     "wait 1; safe; file accept db /a=/mnt/share/files method=pause mode=global host=h1; file yes db host=h3; file accept db rollback; wait 1; docker db roles=/a=scratch; flags yes db replicas=2; writing file no db /b=own",
   ],
+  [
+    "a new volume is created beside a directory that returns to its replica",
+    4010556,
+    "wait 1; safe; files h3 /srv/photos; file accept db /a=/srv/photos roles=/a=shared; flags yes db /a=none; file script db /b=spare",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -257,7 +257,9 @@ function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
     if (origin !== undefined) return { ...mounted, place: placeVolume(state, user, origin) };
     // Once the index has one of the slot's volumes, it lacks only new ones, and those that are named after their node.
     const isUnindexed = isWritable && (located.length === 0 || isTemplated(name));
-    return { ...mounted, place: isUnindexed ? slot : undefined };
+    // A protected slot waits for its node if it has had any of these volumes. New ones can be created beside its other data.
+    const isNew = isProtected && !slot?.isRequired;
+    return { ...mounted, place: isUnindexed && !isNew ? slot : undefined };
   });
 }
 
