@@ -273,6 +273,11 @@ test.each([
     4010556,
     "wait 1; safe; files h3 /srv/photos; file accept db /a=/srv/photos roles=/a=shared; flags yes db /a=none; file script db /b=spare",
   ],
+  [
+    "a reader follows a writer that leaves the scratch space of its slot",
+    4010594,
+    "wait 1; safe; file accept db /a=part; flags accept solo /b=part:ro; wait 6; file script db roles=/a=scratch; rejoin h1",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

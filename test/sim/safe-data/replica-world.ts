@@ -174,13 +174,13 @@ export class ReplicaWorld extends VolumeWorld implements RepositoryWorld {
 
   /** Whether the volume has writers, and all of them have marked it as scratch. */
   #isScratchVolume(source: string): boolean {
-    const roles = this.view
-      .find("service", { by: "all" })
-      .flatMap(({ spec }) =>
-        (spec.task.container?.mounts ?? [])
-          .filter((it) => it.type === "VOLUME" && it.source === source && !it.readonly)
-          .map(({ target }) => this.roleOf(spec.annotations.name, target)),
-      );
+    const ofAnySlot = source.replace(/\d+$/, "{{.Task.Slot}}");
+    const roles = this.view.find("service", { by: "all" }).flatMap(({ spec }) =>
+      (spec.task.container?.mounts ?? [])
+        .filter((it) => it.type === "VOLUME" && !it.readonly)
+        .filter((it) => it.source === source || it.source === ofAnySlot)
+        .map(({ target }) => this.roleOf(spec.annotations.name, target)),
+    );
     return source !== "" && roles.length > 0 && roles.every((it) => it === "scratch");
   }
 
