@@ -278,6 +278,11 @@ test.each([
     4010594,
     "wait 1; safe; file accept db /a=part; flags accept solo /b=part:ro; wait 6; file script db roles=/a=scratch; rejoin h1",
   ],
+  [
+    "a directory that a global service has left stays listed after its host has rejoined",
+    4011176,
+    "wait 1; safe; file accept db /a=/srv/files/sub mode=global; file yes db host=h2; rejoin h1; file accept db /a=anonymous /b=anonymous mode=global",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

@@ -154,6 +154,10 @@ describe.each([
       ["h1", "h3"],
     ],
     ["are old where it may no longer run", `${written}; file accept db host=h2`, ["h1", "h3"]],
+    [
+      "stay old on such a host after it has rejoined",
+      `${written}; file accept db host=h2; rejoin h1; new-leader`,
+      ["h1", "h3"],
     ],
     ["are not old while it runs on them", written, []],
   ])("%s", async (_, steps, hosts) => {

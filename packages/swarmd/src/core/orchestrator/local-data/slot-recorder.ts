@@ -1,12 +1,20 @@
 // Records on which node each slot of a stateful service has written its data, so that the scheduler can return to it.
 // Reads tasks, services and nodes, and writes slot and directory records. During a move, the mover writes the record instead.
 
-import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isCurrent, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import type { Node, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import {
+  compareTaskStates,
+  isCurrent,
+  isGlobal,
+  isTerminal,
+  isWanted,
+  meetsConstraints,
+} from "@swarmkit/spec";
 import {
   bindingsOf,
   findDirectory,
   findLabels,
+  findNodeOf,
   findSlotNodeId,
   guardsRemoteWrites,
   isLeftOver,
@@ -23,6 +31,7 @@ import {
   findMissingBind,
   hostPathOf,
   isDataPath,
+  isOnOwnDisk,
 } from "@swarmkit/spec/directories";
 import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import { listKeptPaths, takenOverBy } from "@swarmkit/spec/kept-mounts";
@@ -81,7 +90,7 @@ export class SlotRecorder implements Component {
         removeScratch(store, event.object);
       } else if (event.table === "cluster" && changesReplaceAfter(event)) this.start(store);
     }
-    if (events.some(mayFreeRecords)) removeUnused(store);
+    if (events.some(mayFreeRecords)) removeUnused(store, listRemovedNodes(events));
   }
 
   tick(): void {}
@@ -236,6 +245,22 @@ function isOldCopy(store: Batch, { isWritable, path, service }: DirectoryRecord)
   );
 }
 
+/**
+ * Constraints leave a global task's files as an old copy too, and its host may rejoin with them. The record stays if the
+ * host is unknown, because the leader can no longer tell.
+ */
+function mayBeExcluded(store: Batch, record: DirectoryRecord, removed: readonly Node[]): boolean {
+  const task = store.find("service", { by: "name", name: record.service })[0]?.spec.task;
+  if (!task?.placement?.constraints.length || !record.isWritable || !isOnOwnDisk(record))
+    return false;
+  const node = removed.find(({ id }) => id === record.nodeId) ?? findNodeOf(store, record);
+  return node === undefined || !meetsConstraints(task, node);
+}
+
+function listRemovedNodes(events: readonly StoreEvent[]): readonly Node[] {
+  return events.flatMap((it) => (it.table === "node" && it.kind === "remove" ? it.object : []));
+}
+
 function listOwnRecords(
   store: Batch,
   { spec }: Service,
@@ -251,16 +276,15 @@ function mayFreeRecords(event: StoreEvent): boolean {
 }
 
 /** Removes the records of removed services whose nodes are gone too, and any beyond the limit. */
-function removeUnused(store: Batch): void {
+function removeUnused(store: Batch, removedNodes: readonly Node[] = []): void {
   const directories = [...listRecords(store, directoryRecords)];
   const leftOver = directories
     .filter(([, it]) => isLeftOver(store, it))
     .sort(([, left], [, right]) => Number(right.isWritable) - Number(left.isWritable));
   // A global task has no successor on another node.
-  const ofGoneNodes = directories.filter(
-    ([key, it]) =>
-      key.endsWith(`.${it.nodeId}`) && !store.get("node", it.nodeId) && !isOldCopy(store, it),
-  );
+  const ofGoneNodes = directories
+    .filter(([key, it]) => key.endsWith(`.${it.nodeId}`) && !store.get("node", it.nodeId))
+    .filter(([, it]) => !isOldCopy(store, it) && !mayBeExcluded(store, it, removedNodes));
   for (const [key] of [...leftOver.slice(unusedRecordsMax), ...ofGoneNodes])
     store.update((transaction) => removeRecord(transaction, directoryRecords, key));
   let count = 0;
