@@ -283,6 +283,11 @@ test.each([
     4011176,
     "wait 1; safe; file accept db /a=/srv/files/sub mode=global; file yes db host=h2; rejoin h1; file accept db /a=anonymous /b=anonymous mode=global",
   ],
+  [
+    "a task that a recovery has created is not from the lost history",
+    4011038,
+    "wait 1; safe; file accept db /a=/mnt/share/files replicas=2; wait 12; recover same; flags yes db /a=/srv/files",
+  ],
 ])("%s", async (_, seed, steps) => {
   const { counts } = await runSequence({ seed, steps: steps.split("; ") });
   expect(counts.started).toBeGreaterThan(0);

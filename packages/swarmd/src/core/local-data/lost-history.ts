@@ -100,7 +100,8 @@ export function recordLaterHosts(
         const { record } = directory;
         // The slot has knowingly continued without that host, whose files are reported as diverged.
         if (record.unusedOn?.includes(it.hostname)) return [];
-        const [, end] = bounds.find(([from = 0, to = 0]) => from < it.at && it.at <= to) ?? [];
+        // The tasks that a recovery itself creates date from the period's end.
+        const [, end] = bounds.find(([from = 0, to = 0]) => from < it.at && it.at < to) ?? [];
         const mark = `${it.hostname}@${end}`;
         const isNew =
           end !== undefined &&
