@@ -188,6 +188,15 @@ test("a reader on a lost node does not follow the writer without its own volume"
   expect(output).toMatch(/db\.1 +RUNNING +ASSIGNED .* h1/);
 });
 
+test("such a reader does not start without the writer's data when its node returns", async () => {
+  const { places } = await run(
+    [sticky("db", "logs", "--volume data:/r:ro"), "shut-down h1", "service update -d db --force"],
+    ["wait 20", "service create -d --name fill --cron @yearly --volume data:/d box"],
+    "job run -d fill",
+  );
+  expect(places).toEqual([expect.stringMatching(/^db\.1 .*other data is on/)]);
+});
+
 test("a rollback returns to the node of the earlier volume", async () => {
   const update = "service update db --volume logs:/d";
   const { places } = await run(db, update, "service move db.1 h2", "service rollback db");

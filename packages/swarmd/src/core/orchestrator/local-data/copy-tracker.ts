@@ -18,7 +18,7 @@ import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { hasMounts } from "../../model/volume-sources.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
-import { enforceCopies } from "./enforce-copies.ts";
+import { enforceCopies, enforceOnReturn } from "./enforce-copies.ts";
 import { followDirectories } from "./follow-directories.ts";
 import { adoptSlots, followTask } from "./infer-copies.ts";
 import { returnToFiles } from "./return-to-files.ts";
@@ -51,6 +51,7 @@ export class CopyTracker implements Component {
         followCopyRemoval(store, copyRecords.read(event.object));
       const name = findChangedVolume(event);
       if (name !== undefined) names = (names ?? new Set()).add(name);
+      enforceOnReturn(store, event, now);
     }
     if (events.some(mayFreeRecords)) pruneAllCopies(store);
     if (names === undefined) return;

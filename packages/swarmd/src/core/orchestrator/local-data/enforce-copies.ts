@@ -29,7 +29,7 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import type { Batch, ReadView } from "../../store/types.ts";
+import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import { isNodeLost } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { mustWrite } from "../writes.ts";
@@ -49,6 +49,17 @@ export function enforceCopies(store: Batch, name: string, now: Millis): void {
       rejectOnOtherCopy(store, task, `volume ${name}`, now);
     else reviseWarning(store, task);
   }
+}
+
+/** A reader that also writes is left alone while its node is lost, so it is judged when the node returns. */
+export function enforceOnReturn(store: Batch, event: StoreEvent, now: Millis): void {
+  if (event.table !== "node" || event.kind !== "update") return;
+  if (!isNodeLost(event.old) || isNodeLost(event.object)) return;
+  const read = store
+    .find("task", { by: "node", nodeId: event.object.id })
+    .filter(isWanted)
+    .flatMap((task) => listVolumeMounts(task).filter(({ isWritable }) => !isWritable));
+  for (const name of new Set(read.map((it) => it.name))) enforceCopies(store, name, now);
 }
 
 export function rejectOnOtherCopy(store: Batch, task: Task, data: string, now: Millis): void {
