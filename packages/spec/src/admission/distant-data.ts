@@ -74,10 +74,8 @@ export function listNewPaths(
   facts: AdmissionFacts = {},
 ): readonly NewPath[] {
   const isAdmin = facts.stacks === undefined;
-  const byPath = isAdmin
-    ? groupHostPaths(new Proposal(state, changes, {}))
-    : new Map<string, Set<Node>>();
   const proposal = new Proposal(state, changes, facts);
+  const byPath = isAdmin ? groupHostPaths(proposal) : new Map<string, Set<Node>>();
   const covered = [...proposal.services.values()].flatMap((it) => listCoveredPaths(it, proposal));
   let count = 0;
   for (const { mount, nodes, path } of covered) {
