@@ -1,4 +1,5 @@
 // Four hosts that run one system, named by the part that they play in a fault.
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { UnpackedEngine } from "../../lib/debian/debian-engine.ts";
 import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
@@ -102,8 +103,10 @@ async function mountDisks(
     docker: host.swarmDirectory,
     nomad: join(host.path, "nomad"),
   };
-  return [
-    await mount(join(host.path, "data"), "engine.img"),
-    await mount(state[system], "state.img"),
-  ];
+  const engine = await mount(join(host.path, "data"), "engine.img");
+  // The newest engine keeps images and layers in containerd's root, which on a real host is on the same disk.
+  const images = join(engine.path, "containerd-root");
+  mkdirSync(images);
+  symlinkSync(images, join(host.path, "containerd"));
+  return [engine, await mount(state[system], "state.img")];
 }
