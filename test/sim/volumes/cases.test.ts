@@ -197,6 +197,19 @@ test("such a reader does not start without the writer's data when its node retur
   expect(places).toEqual([expect.stringMatching(/^db\.1 .*other data is on/)]);
 });
 
+test("such a reader keeps what it has written unseen if its node registers before it reports", async () => {
+  const world = new VolumeWorld(1);
+  const { agent, node } = world.hosts[0];
+  const reader = sticky("db", "logs", "--volume data:/r:ro");
+  for (const step of ["power-off h1", reader, "wait 20", sticky("web", "data"), "wait 5"])
+    await world.do(step);
+  agent.beforeSession = () => undefined;
+  for (const step of ["power-on h1", "wait 15"]) await world.do(step);
+  await node.connect();
+  for (const step of ["wait 5", "service ps db --no-trunc"]) await world.do(step);
+  expect(world.log.join("\n")).toContain("waits for volume logs: it is on h1");
+});
+
 test("a rollback returns to the node of the earlier volume", async () => {
   const update = "service update db --volume logs:/d";
   const { places } = await run(db, update, "service move db.1 h2", "service rollback db");

@@ -1,7 +1,15 @@
 // Keeps the index of volume copies in step with the tasks, services and nodes. The nodes' reports do the rest.
 // Writes copy records, slot records that it has adopted, the unmounted records of removed volumes, and the status and labels of tasks on superseded copies.
 
-import { findCurrent, hasVanished, isGlobalData, listCopies } from "@swarmkit/spec/data-model";
+import type { Task } from "@swarmkit/proto/types";
+import {
+  findCurrent,
+  hasVanished,
+  isGlobalData,
+  listCopies,
+  usersOf,
+  volumeOn,
+} from "@swarmkit/spec/data-model";
 import {
   type CurrentCopy,
   isMoveCommitted,
@@ -18,6 +26,7 @@ import { putCopy, removeCopy } from "../../local-data/volume-copies.ts";
 import { hasMounts } from "../../model/volume-sources.ts";
 import { type Component, listInherited, type Term } from "../../store/component.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../../store/types.ts";
+import { isNodeLost } from "../task-health.ts";
 import { enforceCopies, enforceOnReturn } from "./enforce-copies.ts";
 import { followDirectories } from "./follow-directories.ts";
 import { adoptSlots, followTask } from "./infer-copies.ts";
@@ -51,7 +60,7 @@ export class CopyTracker implements Component {
         followCopyRemoval(store, copyRecords.read(event.object));
       const name = findChangedVolume(event);
       if (name !== undefined) names = (names ?? new Set()).add(name);
-      enforceOnReturn(store, event, now);
+      enforceOnReturn(store, listReturnedTasks(store, event), now);
     }
     if (events.some(mayFreeRecords)) pruneAllCopies(store);
     if (names === undefined) return;
@@ -90,6 +99,16 @@ function findChangedVolume(event: StoreEvent): string | undefined {
   // A reader may have left a copy before its first files were reported.
   const hasFilled = isUnusedCopy(old) && !isUnusedCopy(copy);
   return hasFilled || versionOf(old) !== versionOf(copy) ? copy.name : undefined;
+}
+
+/** Returns the tasks of a node that has returned, or the users of a copy that was only reserved. */
+function listReturnedTasks(view: ReadView, event: StoreEvent): readonly Task[] {
+  if (event.kind !== "update") return [];
+  if (event.table === "node" && isNodeLost(event.old) && !isNodeLost(event.object))
+    return view.find("task", { by: "node", nodeId: event.object.id });
+  if (event.table !== "resource" || event.object.kind !== copyRecords.kind) return [];
+  const { name, nodeId, presence } = copyRecords.read(event.old);
+  return presence === "reserved" ? usersOf(view, volumeOn(name, nodeId)) : [];
 }
 
 function mayFreeRecords(event: StoreEvent): boolean {

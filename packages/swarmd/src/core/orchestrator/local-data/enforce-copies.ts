@@ -29,7 +29,7 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { wireTexts } from "@swarmkit/spec/text";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import type { Batch, ReadView } from "../../store/types.ts";
 import { isNodeLost } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { mustWrite } from "../writes.ts";
@@ -51,15 +51,20 @@ export function enforceCopies(store: Batch, name: string, now: Millis): void {
   }
 }
 
-/** A reader that also writes is left alone while its node is lost, so it is judged when the node returns. */
-export function enforceOnReturn(store: Batch, event: StoreEvent, now: Millis): void {
-  if (event.table !== "node" || event.kind !== "update") return;
-  if (!isNodeLost(event.old) || isNodeLost(event.object)) return;
-  const read = store
-    .find("task", { by: "node", nodeId: event.object.id })
-    .filter(isWanted)
-    .flatMap((task) => listVolumeMounts(task).filter(({ isWritable }) => !isWritable));
-  for (const name of new Set(read.map((it) => it.name))) enforceCopies(store, name, now);
+/**
+ * A reader that also writes is left alone while its node is lost. It is judged once the node has returned, and its
+ * reservations have become copies. The node's report of them usually comes first, but not if its engine is slow.
+ */
+export function enforceOnReturn(store: Batch, tasks: readonly Task[], now: Millis): void {
+  for (const task of tasks) {
+    const mounts = listVolumeMounts(task);
+    const isReserved = (name: string): boolean =>
+      findCopy(store, name, task.nodeId)?.presence === "reserved";
+    if (mounts.some(({ isWritable, name }) => isWritable && isReserved(name))) continue;
+    const read = mounts.find(({ name }) => readsWithoutData(store, task, name));
+    if (read !== undefined && isEnforceable(store, task))
+      rejectOnOtherCopy(store, task, `volume ${read.name}`, now);
+  }
 }
 
 export function rejectOnOtherCopy(store: Batch, task: Task, data: string, now: Millis): void {
@@ -79,11 +84,14 @@ function findUsers(view: ReadView, name: string, copies: readonly CopyRecord[]):
       view.find("task", { by: "service", serviceId: service.id }),
     ),
   ];
-  return [...new Map(tasks.map((task) => [task.id, task])).values()].filter((task) => {
-    const service = view.get("service", task.serviceId);
-    const isLive = isWanted(task) && isPlaced(task) && !isTerminal(task.status.state);
-    return isLive && !isHeld(task) && service !== undefined && !isGlobal(service.spec);
-  });
+  const unique = new Map(tasks.map((task) => [task.id, task]));
+  return [...unique.values()].filter((task) => isEnforceable(view, task));
+}
+
+function isEnforceable(view: ReadView, task: Task): boolean {
+  const service = view.get("service", task.serviceId);
+  const isLive = isWanted(task) && isPlaced(task) && !isTerminal(task.status.state);
+  return isLive && !isHeld(task) && service !== undefined && !isGlobal(service.spec);
 }
 
 /** A reader follows its volume's data to any usable node that its constraints allow. */
