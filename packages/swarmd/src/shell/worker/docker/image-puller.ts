@@ -193,9 +193,15 @@ export class ImagePuller {
       await this.#count(reference, async (tally) =>
         restartStalled(
           { tally, signal: await beforePull(tally) },
-          this.#clock,
           (pull) => this.#pull(reference, authentication, isRefreshed, pull),
-          () => this.#handleStall(reference),
+          {
+            clock: this.#clock,
+            countAllChanges: () =>
+              new Set([tally, ...this.#tallies.values()])
+                .values()
+                .reduce((sum, { changeCount }) => sum + changeCount, 0),
+            stalled: () => this.#handleStall(reference),
+          },
         ),
       );
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));

@@ -152,6 +152,19 @@ test("a pull that stalls is restarted, even if a task has taken it over", async 
   expect(host.warnings).toEqual([{ image: app }]);
 });
 
+test("a pull that is queued behind another one's layers has not stalled", async () => {
+  const first = host.images.follow("task", app, host.images.ensure(app, ""));
+  const busy = await host.nextPull();
+  const second = host.images.ensure(other, "");
+  const queued = await host.nextPull();
+  busy.tell({ id: "layer", status: "Pulling fs layer" });
+  await expect.poll(() => host.images.findPull("task")?.layers).toBe(1);
+  await host.stall();
+  for (const { end } of [busy, queued]) end();
+  await Promise.all([first, second]);
+  expect(host.warnings).toEqual([]);
+});
+
 test("a pull that stalls fails if no task has taken it over", async () => {
   const outcome = host.pullAhead(app);
   await host.nextPull();

@@ -20,7 +20,8 @@ async function listAttempts(report, canceledAt = Infinity) {
       signal.throwIfAborted();
     }
   };
-  await restartStalled(pull, clock, attempt, () => undefined).catch(() => starts.push("failed"));
+  const options = { clock, countAllChanges: () => pull.tally.changeCount, stalled() {} };
+  await restartStalled(pull, attempt, options).catch(() => starts.push("failed"));
   return starts;
 }
 
