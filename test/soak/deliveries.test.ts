@@ -41,6 +41,15 @@ test("a problem opens once and then closes once", () => {
     expect(findOutOfOrder(notices)).toHaveLength(1);
 });
 
+test("only an outage is sent again, with a new cause, and at most twice", () => {
+  const send = (kind, ...titles) =>
+    findOutOfOrder(titles.map((title) => ({ ...open, kind, title })));
+  expect(send("service", "a", "b", "c")).toEqual([]);
+  expect(send("service", "a", "a")).toHaveLength(1);
+  expect(send("service", "a", "b", "c", "d")).toHaveLength(1);
+  expect(send("node", "a", "b")).toHaveLength(1);
+});
+
 test("a message may be repeated only with its ID", () => {
   const deliver = (...ids: string[]) => ids.map((id) => ({ ...heartbeat, id, problems: [open] }));
   expect(listNotices(deliver("a", "a"))).toEqual([open]);

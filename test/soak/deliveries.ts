@@ -5,6 +5,8 @@ export interface Notice {
   readonly kind: string;
   readonly name: string;
   readonly state: "open" | "closed";
+  readonly title?: string;
+  readonly reasons?: readonly { readonly remedy: string }[];
   readonly resolution?: string;
 }
 
@@ -21,16 +23,27 @@ export function listNotices(deliveries: readonly Delivery[]): readonly Notice[] 
   return [...new Map(deliveries.map(({ id, problems }) => [id, problems])).values()].flat();
 }
 
-/** A problem opens once, and then closes at most once. */
+/** A problem opens once, and then closes at most once. In between, an outage may be sent twice more with a new cause. */
 export function findOutOfOrder(notices: readonly Notice[]): readonly string[] {
-  const states = new Map<string, string>();
-  return notices.flatMap(({ id, kind, name, state }) => {
-    const before = states.get(id) ?? "unknown";
-    states.set(id, state);
-    return before === (state === "open" ? "unknown" : "open")
-      ? []
-      : `the problem of ${kind} ${name} went from ${before} to ${state}`;
-  });
+  return [...Map.groupBy(notices, ({ id }) => id).values()].flatMap((own) =>
+    own.flatMap((notice, index) => {
+      const { kind, name, state } = notice;
+      const before = own[index - 1];
+      const isInOrder =
+        before === undefined
+          ? state === "open"
+          : before.state === "open" &&
+            (state === "closed" || (index <= 2 && hasNewCause(notice, before)));
+      return isInOrder
+        ? []
+        : `the problem of ${kind} ${name} went from ${before?.state ?? "unknown"} to ${state}`;
+    }),
+  );
+}
+
+function hasNewCause({ kind, reasons, title }: Notice, before: Notice): boolean {
+  const isSame = title === before.title && reasons?.[0]?.remedy === before.reasons?.[0]?.remedy;
+  return kind === "service" && !isSame;
 }
 
 export function findOpen(notices: readonly Notice[]): readonly string[] {
