@@ -8,10 +8,12 @@ import type { PullPolicy } from "@swarmkit/spec/policies";
 import { wireTexts } from "@swarmkit/spec/text";
 import type { ContainerCreateOptions, ImageInfo } from "dockerode";
 import type { ImageHealthCheck } from "../../../core/container/health-monitor.ts";
+import type { Millis } from "../../../core/lib/time.ts";
 import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { orAborted } from "../../base/or-aborted.ts";
+import { settlesWithin } from "../../base/pause.ts";
 import { ExecutorError, type FetchBlob, type PullProgress } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 import type { ImageLedger } from "./image-ledger.ts";
@@ -25,6 +27,14 @@ export interface FoundImage extends ImageUse {
   readonly healthCheck: ImageHealthCheck;
 }
 
+/** A pull outlives the last task that waits for it by this long, because a replacement is likely to need the same image. */
+const abandonedMsMax: Millis = 5000;
+
+interface TaskPull {
+  readonly found: Promise<FoundImage>;
+  readonly abort: AbortController;
+}
+
 interface PullAhead {
   readonly reference: string;
   readonly authentication: string;
@@ -33,8 +43,8 @@ interface PullAhead {
   isTakenOver: boolean;
 }
 
-/** Called only if the engine has to pull. Returns the signal that cancels the pull, if any. */
-type BeforePull = (tally: PullTally) => Promise<AbortSignal | undefined>;
+/** Called only if the engine has to pull. Returns the signal that cancels the pull. */
+type BeforePull = (tally: PullTally) => Promise<AbortSignal>;
 
 /** Pulls the images of tasks. Concurrent requests for the same image share one pull. */
 export class ImagePuller {
@@ -44,7 +54,7 @@ export class ImagePuller {
   readonly #engine: Engine;
   readonly #clock: Clock;
   readonly #log: Logger;
-  readonly #ensuring: Map<string, Promise<FoundImage>> = new Map();
+  readonly #ensuring: Map<string, TaskPull> = new Map();
   /** The pulls in progress, by reference. */
   readonly #tallies: Map<string, PullTally> = new Map();
   /** The reference that each task is waiting for, by the task's name. */
@@ -64,8 +74,7 @@ export class ImagePuller {
    * SwarmKit pulls before every container creation, which delays each task by seconds when the registry is unreachable.
    * An updated tag is still picked up if the reference includes the digest.
    *
-   * Throws a `rejected` error if the pull fails. `signal` ends only the wait, because the task's replacement is likely to
-   * need the same image.
+   * Throws a `rejected` error if the pull fails. `signal` ends the wait, and soon afterward a pull that no other task needs.
    */
   async ensure(
     reference: string,
@@ -75,18 +84,22 @@ export class ImagePuller {
   ): Promise<FoundImage> {
     // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
     const key = JSON.stringify([reference, authentication, policy]);
-    const ensuring =
-      this.#ensuring.get(key) ??
-      this.#ensureForTask(reference, authentication, policy).finally(() =>
-        this.#ensuring.delete(key),
-      );
-    this.#ensuring.set(key, ensuring);
+    let pull = this.#ensuring.get(key);
+    if (pull === undefined) {
+      const abort = new AbortController();
+      const found = this.#ensureForTask(reference, authentication, policy, abort.signal)
+        .catch((error: unknown) => Promise.reject(abort.signal.reason ?? error))
+        .finally(() => this.#ensuring.delete(key));
+      pull = { found, abort };
+      this.#ensuring.set(key, pull);
+    }
     const waiter = { reference };
     this.#waiters.add(waiter);
     try {
-      return await (signal ? orAborted(ensuring, signal) : ensuring);
+      return await (signal ? orAborted(pull.found, signal) : pull.found);
     } finally {
       this.#waiters.delete(waiter);
+      if (signal?.aborted) void this.#cancelIfAbandoned(reference, pull);
     }
   }
 
@@ -103,7 +116,10 @@ export class ImagePuller {
   ): Promise<boolean> {
     while (this.#ensuring.size > 0 || this.#ahead !== undefined)
       await orAborted(
-        Promise.allSettled([...this.#ensuring.values(), this.#ahead?.pulling]),
+        Promise.allSettled([
+          ...this.#ensuring.values().map(({ found }) => found),
+          this.#ahead?.pulling,
+        ]),
         signal,
       );
     signal.throwIfAborted();
@@ -143,19 +159,22 @@ export class ImagePuller {
     reference: string,
     authentication: string,
     policy: PullPolicy,
+    signal: AbortSignal,
   ): Promise<FoundImage> {
     const ahead = this.#ahead;
     const credentials = registryAuthFor(reference, authentication);
     const isSame = isPushedImage(reference) || ahead?.authentication === credentials;
     if (ahead?.reference === reference && isSame) {
       ahead.isTakenOver = true;
+      signal.addEventListener("abort", () => ahead.abort.abort());
       // After a failure, the task makes its own attempt.
       await Promise.allSettled([ahead.pulling]);
+      signal.throwIfAborted();
     }
     return await this.#find(reference, authentication, policy, async () => {
       // The engine downloads only a few layers at a time, and the link may be slow.
       if (this.#ahead?.isTakenOver === false) this.#ahead.abort.abort();
-      return undefined;
+      return signal;
     });
   }
 
@@ -210,9 +229,21 @@ export class ImagePuller {
     return { id: image?.Id ?? "", names, reference, before, volumes, healthCheck };
   }
 
+  #isNeeded(reference: string): boolean {
+    return this.#waiters.values().some((waiter) => waiter.reference === reference);
+  }
+
+  /** Such a pull takes bandwidth, and blocks every pull ahead. A task that joins it just as it is canceled retries. */
+  async #cancelIfAbandoned(reference: string, { abort, found }: TaskPull): Promise<void> {
+    const isOver = await settlesWithin(this.#clock, abandonedMsMax, found, abort.signal);
+    if (isOver || abort.signal.aborted || this.#isNeeded(reference)) return;
+    this.#log.info("canceling an image pull that no task needs", { image: reference });
+    abort.abort(new ExecutorError("unavailable", `the pull of ${reference} was canceled`));
+  }
+
   /** Ends a pull that no task waits for, because it blocks every pull ahead. A task that joins it just then retries. */
   #handleStall(reference: string): void {
-    const isNeeded = this.#waiters.values().some((waiter) => waiter.reference === reference);
+    const isNeeded = this.#isNeeded(reference);
     const action = isNeeded ? "restarting it" : "canceling it, because no task needs the image";
     this.#log.warn(`an image pull has stalled; ${action}`, { image: reference });
     if (!isNeeded) throw new ExecutorError("unavailable", `the pull of ${reference} has stalled`);

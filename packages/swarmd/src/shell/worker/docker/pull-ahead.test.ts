@@ -67,8 +67,12 @@ class Host {
   }
 
   /** Lets enough time pass for a silent pull to count as stalled. */
-  async stall(): Promise<void> {
-    for (let elapsedMs = 0; elapsedMs < 15_000; elapsedMs += 500) {
+  stall(): Promise<void> {
+    return this.wait(15_000);
+  }
+
+  async wait(durationMs: number): Promise<void> {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 500) {
       this.clock.advance(500);
       await setImmediate();
     }
@@ -173,17 +177,35 @@ test("a pull that stalls fails if no task has taken it over", async () => {
   expect(await Promise.race([outcome, restarted])).toBe("failed");
 });
 
-test("the stalled pull of a task that has been removed does not block later pulls", async () => {
+test.each([false, true])(
+  "the pull of a task that has been removed does not block later pulls; pulled ahead: %s",
+  async (isAhead) => {
+    const [removal, rollback] = [new AbortController(), new AbortController()];
+    const pulling = host.nextPull();
+    if (isAhead) await Promise.all([void host.pullAhead(other, rollback.signal), pulling]);
+    const task = host.images.ensure(other, "", "missing", removal.signal);
+    const { closed } = await pulling;
+    for (const it of [removal, rollback]) it.abort();
+    await expect(task).rejects.toThrow();
+    const outcome = host.pullAhead(app);
+    const [next] = await Promise.all([host.nextPull(), closed, host.wait(5000)]);
+    expect(next.image).toBe(app);
+    next.end();
+    expect(await outcome).toBe("pulled");
+  },
+);
+
+test("a task's replacement continues its pull", async () => {
   const removal = new AbortController();
-  const task = host.images.ensure(other, "", "missing", removal.signal);
-  await host.nextPull();
+  const task = host.images.ensure(app, "", "missing", removal.signal);
+  const pull = await host.nextPull();
   removal.abort();
-  void task.catch(() => undefined);
-  const outcome = host.pullAhead(app);
-  const [next] = await Promise.all([host.nextPull(), host.stall()]);
-  expect(next.image).toBe(app);
-  next.end();
-  expect(await outcome).toBe("pulled");
+  await expect(task).rejects.toThrow();
+  const replacement = host.images.ensure(app, "");
+  await host.wait(5000);
+  pull.end();
+  expect(await replacement).toMatchObject({ id: `id of ${app}` });
+  expect(host.requested).toEqual([app]);
 });
 
 test("a task's pull of another image goes first, and a task that has its image interrupts nothing", async () => {
