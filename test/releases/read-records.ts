@@ -17,6 +17,7 @@ import {
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
+import { laterImageRecords } from "../../packages/spec/src/local-data/later-images.ts";
 import {
   copyLeaseRecords,
   unmountedRecords,
@@ -140,6 +141,7 @@ async function readBackupRecords(
     backupPin: await read(backups.pinRecords),
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),
+    laterImage: await read(laterImageRecords),
     lostHistory: await read(lostHistoryRecords),
     barredImages: await read(barredRecords),
     imageWatch: await read(watchRecords),

@@ -34,6 +34,7 @@ const unreleasedKinds: readonly string[] = [
   resourceKinds.barredImages,
   resourceKinds.identity,
   resourceKinds.imageWatch,
+  resourceKinds.laterImage,
   resourceKinds.lostHistory,
   resourceKinds.offboarding,
   resourceKinds.pathSurvey,

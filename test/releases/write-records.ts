@@ -26,6 +26,7 @@ import {
 import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
+import { laterImageRecords } from "../../packages/spec/src/local-data/later-images.ts";
 import {
   copyLeaseRecords,
   unmountedRecords,
@@ -262,6 +263,8 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     periods: ["1000-2000"],
     knownHosts: ["db.1 h1@2000"],
   });
+  const later = { image: "db:2", name: "data", nodeId, hostname: "h1", staleSpec: "0/db:1" };
+  await createRecord(client, laterImageRecords, "test-service/1", later);
   await writeImageWatch(client);
   const unmounted = {
     name: "former",

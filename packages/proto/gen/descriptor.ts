@@ -1389,7 +1389,8 @@ export const messages: Readonly<Record<string, string>> = {
 6 subpaths string map
 7 service_id string
 8 adopted_by string
-9 departures Departure map`,
+9 departures Departure map
+10 image string`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string

@@ -2729,6 +2729,8 @@ export interface LastMounts extends Message {
   readonly adoptedBy: string;
   /** By host path, where the slot's directory has gone since. */
   readonly departures: Readonly<Record<string, Departure>>;
+  /** The task's image. Empty if it was not recorded. */
+  readonly image: string;
 }
 
 /** The copy to hold. */

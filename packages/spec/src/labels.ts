@@ -191,6 +191,7 @@ export const resourceKinds = {
   slotLease: "swarmkit.ts.slot-lease",
   directory: "swarmkit.ts.directory",
   pathSurvey: "swarmkit.ts.path-survey",
+  laterImage: "swarmkit.ts.later-image",
   lostHistory: "swarmkit.ts.lost-history",
   stackHome: "swarmkit.ts.stack-home",
   nodeGroup: "swarmkit.ts.node-group",

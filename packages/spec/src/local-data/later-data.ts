@@ -7,6 +7,7 @@ import { cacheByIdentity, findResources, type SwarmState } from "../swarm-state.
 import { type HostName, listLaterRivals } from "./directories.ts";
 import { listDirectories } from "./directory-locator.ts";
 import { toWrittenMounts } from "./kept-mounts.ts";
+import { placeLaterImage } from "./later-images.ts";
 import type { Place } from "./places.ts";
 import { type UnmountedRecord, unmountedRecords } from "./records.ts";
 import { formatDoubt, laterDataDoubt } from "./task-moves.ts";
@@ -46,7 +47,7 @@ export function placeLaterData(state: SwarmState, user: VolumeUser): Place | und
     const doubt = formatDoubt(name, `it is on ${hostname}, and ${laterDataDoubt}`);
     return { hostname, nodeId, isRequired: true, doubt };
   }
-  return undefined;
+  return placeLaterImage(state, service, user);
 }
 
 /** Whether the service has had the host's directory after the restored state, so that the recorded one is no measure for it. */

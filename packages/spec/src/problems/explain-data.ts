@@ -130,6 +130,15 @@ export function awaitsChoice(task: Task): boolean {
   return readAwaitedVolume(task) !== undefined && hasRivals;
 }
 
+function adviseOnLaterData({ serviceAnnotations: { name }, status }: Task): string {
+  const force = `'swarmctl service update --force ${name}'`;
+  const [image] = wireTexts.laterImage.parse(status.err) ?? [];
+  if (image === undefined)
+    return `deploy the configuration that mounts it again; to start without it, run ${force}`;
+  const update = formatShellLine(["swarmctl", "service", "update", "--image", image, name]);
+  return `deploy that image again, or run '${update}'; only if the earlier image can read the newer data, run ${force}`;
+}
+
 export function explainAwaitedVolume(task: Task, volume: string): Reason {
   const why = `it ${task.status.err}`;
   const [, home] = task.status.err.split(homeDoubt);
@@ -148,11 +157,7 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     const lost = `if one is lost, ${powerOff}start without its volumes by running 'swarmctl volume choose VOLUME --node NODE --force' for each, with the other node`;
     return { why, remedy: `bring its volumes together on one of those nodes${how}; ${lost}` };
   }
-  if (task.status.err.endsWith(laterDataDoubt))
-    return {
-      why,
-      remedy: `deploy the configuration that mounts it again; to start without it, run 'swarmctl service update --force ${task.serviceAnnotations.name}'`,
-    };
+  if (task.status.err.endsWith(laterDataDoubt)) return { why, remedy: adviseOnLaterData(task) };
   if (task.status.err.includes(lackedFilesDoubt))
     return { why, remedy: adviseOnLackedFiles(task, volume) };
   const choose = `swarmctl volume choose ${formatShellLine([volume])} --node NODE`;

@@ -130,6 +130,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   },
   slotLease: forViewers,
   pathSurvey: forViewers,
+  laterImage: forViewers,
   lostHistory: forViewers,
   directory: {
     viewer: shown,

@@ -37,6 +37,7 @@ import { recordImageVolumes } from "./anonymous-volumes.ts";
 import { listDeparted } from "./departures.ts";
 import { lastMountsMax, noteForgottenCopy, recordLaterData } from "./forgotten-copies.ts";
 import { listKeptVolumes } from "./kept-volumes.ts";
+import { recordLaterImages } from "./later-images.ts";
 import { listLeftPaths, recordBriefWriters, recordLeftPaths } from "./left-paths.ts";
 import { recordLaterHosts } from "./lost-history.ts";
 import { canReplace, hasReached } from "./markers.ts";
@@ -120,6 +121,7 @@ export function reportCopies(
   const countMax = (changedCopiesMax - changedCount) / 3;
   if (
     recordLaterData(transaction, nodeId, lastMounts, countMax) ||
+    recordLaterImages(transaction, { hostname, nodeId }, lastMounts, countMax) ||
     recordAdoptedVolumes(transaction, nodeId, lastMounts, countMax)
   )
     return succeed({ ...incomplete, changes });
@@ -173,9 +175,9 @@ function isValid(copy: CopyRecord): boolean {
   return isSmall && isVolumeName(name) && copyStates.includes(state) && dataId !== "";
 }
 
-function areValidMounts({ adoptedBy, departures, service, targets }: LastMounts): boolean {
+function areValidMounts({ adoptedBy, departures, image, service, targets }: LastMounts): boolean {
   const places = Object.values(departures).flatMap(({ hostname, path }) => [hostname, path]);
-  return [[adoptedBy, service], places, ...Object.entries(targets)].every((it) =>
+  return [[adoptedBy, image, service], places, ...Object.entries(targets)].every((it) =>
     it.every((text) => text.length <= copyCharactersMax),
   );
 }

@@ -38,7 +38,7 @@ export const lastMountsMax = 1000;
 /** The status message of a node that has not reported since the swarm was restored from a snapshot. */
 export const unreportedMessage = "has not reconnected since the restore";
 
-interface Forgotten {
+export interface Forgotten {
   readonly service: Service;
   readonly slot: number;
   /** A volume's name, or a host path. */
@@ -66,13 +66,9 @@ export function recordLaterData(
   lastMounts: readonly LastMounts[],
   countMax: number,
 ): boolean {
-  const mayHaveFiles = ({ name }: Forgotten): boolean => {
-    const copy = findCopy(tx, name, nodeId);
-    return copy === undefined ? toData(name).kind === "path" : !copy.isUnused;
-  };
   const later = lastMounts
     .flatMap((it) => listUnknownMounts(tx, it, nodeId))
-    .filter((it) => isUnmounted(tx, it) && mayHaveFiles(it))
+    .filter((it) => isUnmounted(tx, it) && mayHaveFiles(tx, it.name, nodeId))
     .filter(
       (it) =>
         !findRecord(tx, unmountedRecords, toKey(it))?.staleSpec ||
@@ -92,6 +88,11 @@ export function recordLaterData(
   return later.length > 0;
 }
 
+export function mayHaveFiles(view: ReadView, name: string, nodeId: string): boolean {
+  const copy = findCopy(view, name, nodeId);
+  return copy === undefined ? toData(name).kind === "path" : !copy.isUnused;
+}
+
 /** Any node may have a later copy of a directory, of which the earlier host may not have heard. */
 export function awaitNodeReports(tx: WriteTransaction): void {
   if (findResources(tx, directoryRecords, "").length === 0) return;
@@ -108,7 +109,7 @@ export function rejectStale(tx: WriteTransaction, data: Forgotten, nodeId: strin
 }
 
 /** A node speaks only for its own task of a global service. */
-function listSlotTasks(
+export function listSlotTasks(
   view: ReadView,
   { service, slot }: Forgotten,
   nodeId: string,
@@ -119,7 +120,7 @@ function listSlotTasks(
 }
 
 /** The slot may have started while the node was away. */
-function listStale(view: ReadView, data: Forgotten, nodeId: string): readonly Task[] {
+export function listStale(view: ReadView, data: Forgotten, nodeId: string): readonly Task[] {
   return listSlotTasks(view, data, nodeId)
     .filter((it) => isWanted(it) && !isTerminal(it.status.state))
     .filter(({ status }) => compareTaskStates(status.state, "ASSIGNED") >= 0);

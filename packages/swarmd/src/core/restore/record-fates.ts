@@ -60,6 +60,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   volumeLocation: kept,
   // These name no node, and apply again to any copy that a host brings back.
   unmounted: { ...kept, kit: forgetGoneData },
+  laterImage: onLostHosts,
   volumeCopy: { ...kept, kit: forgetCopies },
   copyLease: onLostHosts,
   slot: { snapshot: "keep", kit: forgetSlots, quorum: "keep" },

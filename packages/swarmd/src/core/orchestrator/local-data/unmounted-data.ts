@@ -23,6 +23,7 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
 import { fromTimestamp } from "../../lib/time.ts";
+import { releaseLaterImages } from "../../local-data/later-images.ts";
 import { releaseHomeVolumes } from "../../records/directories.ts";
 import { changeRecord, findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
@@ -30,6 +31,7 @@ import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/
 export function followMounts(store: Batch, event: StoreEvent): void {
   if (event.table !== "service") return;
   releaseLaterData(store, event.object.id);
+  releaseLaterImages(store, event.object.id);
   if (event.kind !== "remove") forgetRemoval(store, event.object);
   const before = event.kind === "update" ? event.old : event.object;
   if (!mountsOf(before)?.length && !mountsOf(event.object)?.length) return;

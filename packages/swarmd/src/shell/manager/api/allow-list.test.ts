@@ -338,7 +338,7 @@ const kinds = {
   backupRepository: [["current"], "viewer deployer"],
   ...Object.fromEntries(
     words(
-      "acme backup certificate container copyLease directory drain lostHistory pathSurvey recovery slotLease stackHome unmounted volumeLocation warning",
+      "acme backup certificate container copyLease directory drain laterImage lostHistory pathSurvey recovery slotLease stackHome unmounted volumeLocation warning",
     ).map((kind) => [kind, [ofName, "viewer"]]),
   ),
   // test/sim/stacks/ownership.test.ts covers a stack's own records.

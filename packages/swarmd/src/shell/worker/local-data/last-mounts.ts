@@ -40,6 +40,7 @@ export class LastMountsFile {
       subpaths: it.subpaths ?? {},
       adoptedBy: it.adoptedBy ?? "",
       departures: it.departures ?? {},
+      image: it.image ?? "",
     }));
   }
 
@@ -49,7 +50,8 @@ export class LastMountsFile {
     if (readKeepLabel(task) === undefined || jobIteration !== undefined) return;
     const createdAt = meta.createdAt ? fromTimestamp(meta.createdAt) : 0;
     const service = serviceAnnotations.name;
-    const mounts = { service, serviceId, slot, taskId, createdAt, ...listMounts(task) };
+    const image = task.spec.container?.image ?? "";
+    const mounts = { service, serviceId, slot, taskId, createdAt, image, ...listMounts(task) };
     await this.#lock
       .run(async () => {
         // Only the managers end a departure, because restored ones may start the task before they have heard of it.

@@ -1,0 +1,50 @@
+// A snapshot brings back the image of its time, which may not read what a later one has written. A replica must not be
+// downgraded unasked.
+
+import type { Service } from "@swarmkit/proto/types";
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
+import { findRecord, type SwarmState } from "../swarm-state.ts";
+import { wireTexts } from "../text/wire-texts.ts";
+import type { Place } from "./places.ts";
+import { formatDoubt, laterDataDoubt } from "./task-moves.ts";
+import type { VolumeUser } from "./volume-mounts.ts";
+
+/** Exists while a slot waits because it has run another image than its restored service has. */
+export interface LaterImageRecord {
+  readonly image: string;
+  /** A volume's name, or a host path, to which that image has written. */
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** What `toImageKey` has made of the spec under which the slot must not start. */
+  readonly staleSpec: string;
+}
+
+export const laterImageRecords: RecordKind<LaterImageRecord> = defineRecordKind<LaterImageRecord>(
+  resourceKinds.laterImage,
+  "The images that replicas have run since the restored state",
+  { image: "", name: "", nodeId: "", hostname: "", staleSpec: "" },
+);
+
+/** Without a slot, returns the prefix of all keys of the service. */
+export function laterImageKey(serviceId: string, slot: number | "" = ""): string {
+  return `${serviceId}/${slot}`;
+}
+
+/** Only another image or a forced update is a decision about the version. */
+export function toImageKey({ spec: { task } }: Service): string {
+  return `${task.forceUpdate}/${task.container?.image}`;
+}
+
+export function placeLaterImage(
+  state: SwarmState,
+  service: Service,
+  { slot }: VolumeUser,
+): Place | undefined {
+  const record = findRecord(state, laterImageRecords, laterImageKey(service.id, slot));
+  if (record?.staleSpec !== toImageKey(service)) return undefined;
+  const { hostname, image, name, nodeId } = record;
+  const doubt = `it is on ${hostname}, and ${wireTexts.laterImage.format(image)}${laterDataDoubt}`;
+  return { hostname, nodeId, isRequired: true, doubt: formatDoubt(name, doubt) };
+}

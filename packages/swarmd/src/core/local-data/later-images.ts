@@ -1,0 +1,88 @@
+// A restored swarm learns from its nodes that replicas have run later images on their data, and makes those replicas wait.
+
+import type { LastMounts, Service } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import {
+  laterImageKey,
+  laterImageRecords,
+  protectsData,
+  toImageKey,
+} from "@swarmkit/spec/data-model";
+import { listVersions } from "@swarmkit/spec/in-force";
+import { hasStarted } from "@swarmkit/spec/local-data";
+import { toMs } from "@swarmkit/spec/text";
+import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
+import {
+  type Forgotten,
+  listSlotTasks,
+  listStale,
+  mayHaveFiles,
+  mayHaveRun,
+  rejectStale,
+} from "./forgotten-copies.ts";
+
+/** Holds up to `countMax` slots. Returns whether there were any. */
+export function recordLaterImages(
+  tx: WriteTransaction,
+  { hostname, nodeId }: { readonly hostname: string; readonly nodeId: string },
+  lastMounts: readonly LastMounts[],
+  countMax: number,
+): boolean {
+  const later = lastMounts.flatMap((last) => {
+    const data = findDowngradedData(tx, last, nodeId);
+    if (data === undefined) return [];
+    const key = laterImageKey(data.service.id, data.slot);
+    const isHeld = findRecord(tx, laterImageRecords, key)?.staleSpec === toImageKey(data.service);
+    // The nodes of a global service share one record.
+    return isHeld && listStale(tx, data, nodeId).length === 0 ? [] : { data, key, last };
+  });
+  for (const { data, key, last } of later.slice(0, countMax)) {
+    const [{ image }, { name }, staleSpec] = [last, data, toImageKey(data.service)];
+    putRecord(tx, laterImageRecords, key, { image, name, nodeId, hostname, staleSpec });
+    rejectStale(tx, data, nodeId);
+  }
+  return later.length > 0;
+}
+
+export function releaseLaterImages(store: Batch, serviceId: string): void {
+  const service = store.get("service", serviceId);
+  for (const [key, { staleSpec }] of listRecords(
+    store,
+    laterImageRecords,
+    laterImageKey(serviceId),
+  ))
+    if (service === undefined || staleSpec !== toImageKey(service))
+      store.update((tx) => removeRecord(tx, laterImageRecords, key));
+}
+
+/** Only a task from the history that the swarm has lost can be newer than its service, and yet have another image. */
+function findDowngradedData(
+  view: ReadView,
+  last: LastMounts,
+  nodeId: string,
+): Forgotten | undefined {
+  const { createdAt, image, slot, targets, taskId } = last;
+  if (image === "" || view.get("task", taskId) !== undefined) return undefined;
+  const [service] = view.find("service", { by: "name", name: last.service });
+  if (service === undefined || createdAt <= toMs(service.meta.updatedAt)) return undefined;
+  if (!protectsData(view, service.spec) || usesImage(view, service, image)) return undefined;
+  const data = Object.entries(targets)
+    .map(([name, target]) => ({ service, slot, name, target }))
+    .find(({ name }) => mayHaveFiles(view, name, nodeId));
+  if (data === undefined || !mayHaveRun(view, last, service, nodeId)) return undefined;
+  // The node still remembers the last task of a slot that has since run elsewhere.
+  const isSucceeded = listSlotTasks(view, data, nodeId).some(
+    (task) => hasStarted(task) && toMs(task.meta.createdAt) > createdAt,
+  );
+  return isSucceeded ? undefined : data;
+}
+
+/** While an update is paused, tasks restart with images that no version in force has. */
+function usesImage(view: ReadView, service: Service, image: string): boolean {
+  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  return [
+    ...listVersions(view, service).map(({ spec }) => spec.task),
+    ...tasks.map(({ spec }) => spec),
+  ].some(({ container }) => container?.image === image);
+}

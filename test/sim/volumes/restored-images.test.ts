@@ -1,0 +1,78 @@
+// A snapshot brings back the image of its time, which must not start unasked on what a later image has written.
+
+import { expect, test } from "vitest";
+import { laterImageRecords } from "../../../packages/spec/src/local-data/later-images.ts";
+import { findResources } from "../../../packages/spec/src/swarm-state.ts";
+import { AnonymousWorld } from "./anonymous-world.ts";
+
+const listImages = (world: AnonymousWorld) =>
+  world.list().map(({ task }) => task.spec.container.image);
+
+async function restoreAfter(create: string, ...lost: readonly string[]) {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", `service create --name db ${create}`);
+  world.write("first");
+  await world.wait(5000);
+  const snapshot = world.swarm.save();
+  await world.ctl(...lost);
+  const later = world.write("later");
+  await world.wait(5000);
+  world.swarm.restore(snapshot);
+  for (const { node } of world.hosts) node.restart();
+  await world.wait(30_000);
+  return { later, world };
+}
+
+const volume = "--volume data:/a box:1";
+const release = "service update db --image box:2";
+
+test.each([volume, "--volume /s/a:/a box:1", `--mode global ${volume}`])(
+  "with %s, the replica waits, and the advised command starts it on its data",
+  async (create) => {
+    const { later, world } = await restoreAfter(create, release);
+    expect(listImages(world)).toEqual([]);
+    const { stdout } = await world.run({ line: "task why db" });
+    const [, advised] = /'swarmctl (service update --image .*?)'/.exec(stdout);
+    await world.ctl(advised);
+    expect(new Set(listImages(world))).toEqual(new Set(["box:2"]));
+    expect(world.read()).toEqual(later);
+    expect(findResources(world.view, laterImageRecords)).toEqual([]);
+  },
+);
+
+test("only a forced update starts the earlier image", async () => {
+  const { world } = await restoreAfter(volume, release);
+  await world.ctl("service update -d db --replicas 0", "service update -d db --replicas 1");
+  await world.ctl("service update -d db --env A=1");
+  await world.wait(40_000);
+  expect(listImages(world)).toEqual([]);
+  await world.ctl("service update db --force");
+  await world.wait(40_000);
+  expect(listImages(world)).toEqual(["box:1"]);
+});
+
+test("a removal ends the wait", async () => {
+  const { world } = await restoreAfter(volume, release);
+  await world.ctl("service rm db");
+  expect(findResources(world.view, laterImageRecords)).toEqual([]);
+});
+
+test.each([
+  ["its image is the same", volume, ["service update db --env A=1"]],
+  ["the release was undone", volume, [release, "service update db --image box:1"]],
+  ["its volume is scratch", `--label swarmkit.ts.mounts=/a=scratch ${volume}`, [release]],
+])("a replica starts if %s", async (_, create, lost) => {
+  const { world } = await restoreAfter(create, ...lost);
+  expect(listImages(world)).toEqual(["box:1"]);
+});
+
+test("without a restore, a replica that was scaled away starts with any image", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe", `service create --name db ${volume}`);
+  world.write("first");
+  await world.ctl("service scale db=0", release);
+  for (const { node } of world.hosts) node.restart();
+  await world.wait(40_000);
+  await world.ctl("service scale db=1");
+  expect(listImages(world)).toEqual(["box:2"]);
+});
