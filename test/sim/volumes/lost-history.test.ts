@@ -86,7 +86,7 @@ test.each([
 
 test.each([
   ["/srv/shop", "volume choose /srv/shop/data --node h1"],
-  ["/opt/shop", "service update shop_db"],
+  ["/opt/shop", "service update shop_db --accept-risk drop:shop_db:/opt/shop/data"],
 ])("consent to the earlier home outlasts the return of h2:%s", async (directory, line) => {
   const { earlier, world } = await restoreAfterHomeMove(directory, true);
   expect(await world.tell("task why shop_db")).toMatch(/--force/);

@@ -40,13 +40,16 @@ test.each([volume, "--volume /s/a:/a box:1", `--mode global ${volume}`])(
   },
 );
 
-test("only a forced update starts the earlier image", async () => {
+test("only consent starts the earlier image", async () => {
   const { world } = await restoreAfter(volume, release);
   await world.ctl("service update -d db --replicas 0", "service update -d db --replicas 1");
   await world.ctl("service update -d db --env A=1");
+  for (const line of ["service update db --force", "service update db --image box:1.5"])
+    expect((await world.run({ line })).stderr).toContain("--accept-risk downgrade:db:data");
   await world.wait(40_000);
   expect(listImages(world)).toEqual([]);
-  await world.ctl("service update db --force");
+  const { stdout } = await world.run({ line: "task why db" });
+  await world.ctl(/'swarmctl (service update --force .*?)'/.exec(stdout)[1]);
   await world.wait(40_000);
   expect(listImages(world)).toEqual(["box:1"]);
 });

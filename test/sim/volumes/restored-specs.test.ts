@@ -34,9 +34,13 @@ test("the replica waits until its later volume is mounted again", async () => {
   expect(world.read()).toEqual(later);
 });
 
-test("a forced update starts it on the earlier data", async () => {
+test("a forced update starts it on the earlier data, but only with consent", async () => {
   const { earlier, world } = await restoreEarlierSpec();
-  await world.ctl("service update db --force");
+  const { stderr } = await world.run({ line: "service update db --force" });
+  expect(stderr).toContain("--accept-risk drop:db:data");
+  expect(world.read()).toEqual([]);
+  const { stdout } = await world.run({ line: "task why db" });
+  await world.ctl(/'swarmctl (service update --force .*?)'/.exec(stdout)[1]);
   expect(world.read()).toEqual(earlier);
   expect(await world.ctl("volume ls --old")).toMatch(/^data .*unmounted/m);
 });
@@ -183,7 +187,7 @@ test("an update before its host has reported does not hide a later directory", a
   await world.do(`power-on ${host}`);
   await world.wait(60_000);
   expect(world.list()).toEqual([]);
-  await world.ctl("service update db --force");
+  await world.ctl("service update db --force --accept-risk drop:db:/s/b");
   await world.crash();
   expect(world.list()).toHaveLength(1);
 });
@@ -211,7 +215,7 @@ test.each([
   await world.do(`power-on ${host}`);
   await world.wait(60_000);
   expect(world.read()).toEqual([]);
-  await world.ctl("service update db --force");
+  await world.ctl(`service update db --force --accept-risk drop:db:${second}`);
   await world.crash();
   expect(world.read()).toEqual(earlier);
 });

@@ -12,7 +12,6 @@ import {
   toHostName,
 } from "../local-data/directories.ts";
 import { isKeptMount, pathKeyOf } from "../local-data/kept-mounts.ts";
-import { findHostOf, listLaterData } from "../local-data/later-data.ts";
 import { describePath } from "../local-data/left-data.ts";
 import { isLocalVolume, isTemplated } from "../local-data/local-volumes.ts";
 import { adviseOnChoice, adviseOnJobData } from "../local-data/path-users.ts";
@@ -65,16 +64,17 @@ import {
 import { findLeftCopies } from "./per-node-data.ts";
 import { createdAt, findMovedPath, listPredecessors, removedAt, toReturn } from "./predecessors.ts";
 import type { Proposal, ProposedService } from "./proposal.ts";
+import { findLaterData } from "./restored-specs.ts";
 import type { DataChange } from "./risks.ts";
 import { maySplit } from "./unused-data.ts";
 
 export function findLostData(change: ProposedService, proposal: Proposal): readonly DataChange[] {
-  const { after, before } = change;
+  const { before } = change;
   const asNew = { ...change, before: undefined };
   return [
     ...(before ? compareWith(before, change, proposal) : []),
     ...listPredecessors(change, proposal).flatMap((it) => compareWith(it, asNew, proposal)),
-    ...(before === undefined ? findLaterData(after, proposal.state) : []),
+    ...findLaterData(change, proposal.state),
     ...findDiscardedVolumes(change, proposal),
     ...findEmptyStarts(change, proposal),
   ];
@@ -146,21 +146,6 @@ function judgeEmpty(loss: DataChange & Loss, name: string): DataChange {
     reason: `service ${name} leaves its empty mount at ${loss.place} on ${loss.leaves}; if it writes files there as it stops, it stays stopped`,
     remedy: "to take them along, first run 'swarmctl service move'",
   };
-}
-
-/** A restored spec, which has since been removed, has not had the data that its replicas had written last. */
-function findLaterData(spec: ServiceSpec, state: SwarmState): readonly DataChange[] {
-  const { name } = spec.annotations;
-  return listLaterData(state, name)
-    .filter((it) => !mountsAt(spec, it.slot, it.name) && findHostOf(state, it.name))
-    .map((it) => ({
-      kind: "drop",
-      code: "dropped-volume",
-      place: it.name,
-      reason: `service ${name} will not see the data that it had in ${it.name} before its removal`,
-      remedy: `to keep it, mount ${it.name} as before`,
-      isOnlyRisk: true,
-    }));
 }
 
 function findLoss(

@@ -43,6 +43,7 @@ import {
   findUnreleasedRevision,
   findWaitingUpdate,
 } from "./release-rules.ts";
+import { findLaterImages } from "./restored-specs.ts";
 import {
   findBypassedRestrictions,
   findLiftedByRemoval,
@@ -296,9 +297,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     service: compareData("empty-start"),
   },
   "downgraded-data": {
-    summary: "A rollback gives data to an earlier image than the one that has run on it",
+    summary:
+      "A rollback, or a change after a snapshot's restore, gives data to an earlier image than the one that has run on it",
     refuses: "risks",
-    service: findDowngrade,
+    service: (change, proposal) =>
+      findDowngrade(change, proposal) ?? findLaterImages(change, proposal),
   },
   "reverted-value": {
     summary: "A deployment brings back a secret or a variable that was replaced",

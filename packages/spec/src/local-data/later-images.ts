@@ -7,7 +7,7 @@ import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { wireTexts } from "../text/wire-texts.ts";
 import type { Place } from "./places.ts";
-import { formatDoubt, laterDataDoubt } from "./task-moves.ts";
+import { formatDoubt } from "./task-moves.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** Exists while a slot waits because it has run another image than its restored service has. */
@@ -45,6 +45,6 @@ export function placeLaterImage(
   const record = findRecord(state, laterImageRecords, laterImageKey(service.id, slot));
   if (record?.staleSpec !== toImageKey(service)) return undefined;
   const { hostname, image, name, nodeId } = record;
-  const doubt = `it is on ${hostname}, and ${wireTexts.laterImage.format(image)}${laterDataDoubt}`;
+  const doubt = `it is on ${hostname}, and ${wireTexts.laterImage.format(image)}`;
   return { hostname, nodeId, isRequired: true, doubt: formatDoubt(name, doubt) };
 }

@@ -130,13 +130,20 @@ export function awaitsChoice(task: Task): boolean {
   return readAwaitedVolume(task) !== undefined && hasRivals;
 }
 
-function adviseOnLaterData({ serviceAnnotations: { name }, status }: Task): string {
-  const force = `'swarmctl service update --force ${name}'`;
-  const [image] = wireTexts.laterImage.parse(status.err) ?? [];
-  if (image === undefined)
-    return `deploy the configuration that mounts it again; to start without it, run ${force}`;
-  const update = formatShellLine(["swarmctl", "service", "update", "--image", image, name]);
-  return `deploy that image again, or run '${update}'; only if the earlier image can read the newer data, run ${force}`;
+/** Returns undefined unless the task waits because its service was restored from a snapshot. */
+function adviseOnRestoredSpec(task: Task, volume: string): string | undefined {
+  const { name } = task.serviceAnnotations;
+  const update = (...flags: readonly string[]): string =>
+    `'${formatShellLine(["swarmctl", "service", "update", ...flags, name])}'`;
+  const force = (kind: "downgrade" | "drop"): string =>
+    update("--force", "--accept-risk", nameRisk(kind, name, volume));
+  if (task.status.err.endsWith(laterDataDoubt))
+    return `deploy the configuration that mounts it again; to start without it, run ${force("drop")}`;
+  const [image] = wireTexts.laterImage.parse(task.status.err) ?? [];
+  return (
+    image &&
+    `deploy your current files, or run ${update("--image", image)}; only if the snapshot's image can read the newer data, run ${force("downgrade")}`
+  );
 }
 
 export function explainAwaitedVolume(task: Task, volume: string): Reason {
@@ -157,7 +164,8 @@ export function explainAwaitedVolume(task: Task, volume: string): Reason {
     const lost = `if one is lost, ${powerOff}start without its volumes by running 'swarmctl volume choose VOLUME --node NODE --force' for each, with the other node`;
     return { why, remedy: `bring its volumes together on one of those nodes${how}; ${lost}` };
   }
-  if (task.status.err.endsWith(laterDataDoubt)) return { why, remedy: adviseOnLaterData(task) };
+  const restored = adviseOnRestoredSpec(task, volume);
+  if (restored !== undefined) return { why, remedy: restored };
   if (task.status.err.includes(lackedFilesDoubt))
     return { why, remedy: adviseOnLackedFiles(task, volume) };
   const choose = `swarmctl volume choose ${formatShellLine([volume])} --node NODE`;
@@ -250,7 +258,8 @@ export function hasLostData(task: Task, nodes: readonly Node[]): boolean {
   if (volume !== undefined)
     return (
       !volume.startsWith("/") &&
-      ![splitDataDoubt, laterDataDoubt, lackedFilesDoubt].some((it) => task.status.err.includes(it))
+      adviseOnRestoredSpec(task, volume) === undefined &&
+      ![splitDataDoubt, lackedFilesDoubt].some((it) => task.status.err.includes(it))
     );
   const leftOn = dataLeftOn(task);
   const nodeId = leftOn ?? task.nodeId;

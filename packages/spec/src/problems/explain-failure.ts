@@ -364,7 +364,7 @@ function adviseOnSpecialCase(task: Task): string | undefined {
     return `mount its disk or put the files back, or restore a backup; to start without the files, run '${choose} --force'`;
   }
   if (wireTexts.newerData.parse(words))
-    return "the service is not at fault: the task was stopped so that you can decide which data the replica keeps";
+    return "the service is not at fault: the task was stopped because the restored service is older than its data";
   const setting = suggestSetting(task);
   if (setting !== undefined) return `${setting}; run 'swarmctl task logs ${id}' to see the logs`;
   if (hasFollowedData(task))

@@ -47,7 +47,9 @@ export const wireTexts = {
   linkedWriter: define("a symbolic link joins {} with {}") as WireText,
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
   newerData: define("^the replica has newer data in {}") as WireText,
-  laterImage: define("with the image {}, ") as WireText,
+  laterImage: define(
+    "the image {} has written to it since the snapshot, which has another one",
+  ) as WireText,
   laterDirectory: define(
     "the replica has moved to {} since the swarm's state was saved, ",
   ) as WireText,
