@@ -40,7 +40,8 @@ function startDaemon(body: string) {
     const options = { directory: "${volume}", access: "rw", signal: abort.signal };
     ${body}`;
   const words = ["--mount", "sh", "-ec", `${mounts.join("; ")}; exec "$@"`, "sh"];
-  const daemon = spawn("unshare", [...words, process.execPath, "-e", program], {
+  const node = [process.execPath, "--conditions=@swarmkit/source"];
+  const daemon = spawn("unshare", [...words, ...node, "-e", program], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   onTestFinished(() => {
