@@ -3,6 +3,7 @@
 
 import { findHostOf, listLaterData, toSpecKey } from "../local-data/later-data.ts";
 import { laterImageKey, laterImageRecords, toImageKey } from "../local-data/later-images.ts";
+import { protectsData } from "../local-data/protection.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
 import { mountsAt } from "./mounted-data.ts";
@@ -35,13 +36,14 @@ export function findLaterImages(
   { after, before, name }: ProposedService,
   { state }: Proposal,
 ): readonly Objection[] {
-  if (before === undefined) return [];
+  if (before === undefined || toImageKey({ ...before, spec: after }) === toImageKey(before))
+    return [];
+  if (!protectsData(state, before.spec)) return [];
   const held = [...listRecords(state, laterImageRecords, laterImageKey(before.id)).values()].filter(
     ({ staleSpec }) => staleSpec === toImageKey(before),
   );
-  const endsWait = toImageKey({ ...before, spec: after }) !== toImageKey(before);
   // An unfinished update leaves replicas on two images.
-  if (!endsWait || held.some(({ image }) => image === after.task.container?.image)) return [];
+  if (held.some(({ image }) => image === after.task.container?.image)) return [];
   return [...new Map(held.map((it) => [it.name, it.image]))].map(([data, image]) => ({
     reason: `service ${name} would start an image that may be unable to read ${data}, on which ${image} had run before the swarm was restored`,
     remedy: `to return to that image, run '${formatShellLine(["swarmctl", "service", "update", "--image", image, name])}'`,
