@@ -14,7 +14,9 @@ function countCollections(tuning: string): number {
       buffers[count % 100] = Buffer.allocUnsafeSlow(2 ** 20);
       await new Promise(setImmediate);
     }`;
-  const words = ["--expose-gc", "--trace-gc", "--input-type=module", "--eval", program];
+  // Incremental marking takes as long as the machine's load makes it, and absorbs the triggers in that time.
+  const flags = ["--expose-gc", "--trace-gc", "--no-incremental-marking"];
+  const words = [...flags, "--input-type=module", "--eval", program];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   return stdout.slice(stdout.indexOf("buffers")).split("Mark-Compact").length - 1;
