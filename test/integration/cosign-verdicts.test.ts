@@ -10,7 +10,7 @@ import {
   SignedRepository,
   type SigningOptions,
 } from "../../packages/swarmd/src/shell/manager/registry/testing/signed-repository.ts";
-import { findUnsigned } from "../../packages/swarmd/src/shell/worker/docker/check-signature.ts";
+import { findUnsigned } from "../../packages/swarmd/src/shell/worker/docker/images/check-signature.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { Cosign, signingFlags } from "../lib/servers/cosign.ts";

@@ -10,11 +10,11 @@ import { afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, tes
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { readDisplacement } from "../../packages/spec/src/local-data/operations.ts";
 import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
-import { Engine } from "../../packages/swarmd/src/shell/worker/docker/engine.ts";
 import {
   findOwnFiles,
   keepOwnFiles,
-} from "../../packages/swarmd/src/shell/worker/docker/own-files.ts";
+} from "../../packages/swarmd/src/shell/worker/docker/adoption/own-files.ts";
+import { Engine } from "../../packages/swarmd/src/shell/worker/docker/engine.ts";
 import { hostDisk } from "../../packages/swarmd/src/shell/worker/local-data/host-disk.ts";
 import { locateSubpath } from "../../packages/swarmd/src/shell/worker/local-data/host-paths.ts";
 import { keepFiles } from "../../packages/swarmd/src/shell/worker/local-data/keep-files.ts";

@@ -6,7 +6,7 @@ import { taskName } from "../../packages/spec/src/index.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
-import { networkIdLabel } from "../../packages/swarmd/src/shell/worker/docker/networks.ts";
+import { networkIdLabel } from "../../packages/swarmd/src/shell/worker/docker/networks/networks.ts";
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { callEngine, requestEngine } from "../../scripts/lib/engine/engine-api.ts";

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { uptime } from "node:os";
 import { text } from "node:stream/consumers";
 import { describe, type TestContext, test } from "vitest";
-import { removeHostsFile } from "../../packages/swarmd/src/shell/worker/docker/hosts-file.ts";
+import { removeHostsFile } from "../../packages/swarmd/src/shell/worker/docker/networks/hosts-file.ts";
 import { Watchdog } from "../../packages/swarmd/src/shell/worker/docker/watchdog.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";

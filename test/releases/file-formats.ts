@@ -32,7 +32,7 @@ import {
 } from "../../packages/swarmd/src/shell/node/floating-ip/client-entry.ts";
 import { Keepalived } from "../../packages/swarmd/src/shell/node/floating-ip/keepalived.ts";
 import { parseChoice } from "../../packages/swarmd/src/shell/worker/choose-executor.ts";
-import { ImageLedger } from "../../packages/swarmd/src/shell/worker/docker/image-ledger.ts";
+import { ImageLedger } from "../../packages/swarmd/src/shell/worker/docker/images/image-ledger.ts";
 import { hostDisk } from "../../packages/swarmd/src/shell/worker/local-data/host-disk.ts";
 import { readMarker } from "../../packages/swarmd/src/shell/worker/local-data/marker-file.ts";
 import { LogArchive } from "../../packages/swarmd/src/shell/worker/logs/log-archive.ts";

@@ -6,7 +6,7 @@ import { hostPathOf } from "../../../packages/spec/src/local-data/directories.ts
 import { listContainers, listMembers } from "../../../packages/spec/src/pods/index.ts";
 import { expandContainer } from "../../../packages/swarmd/src/core/container/expand-container.ts";
 import { toTarget } from "../../../packages/swarmd/src/core/container/keep-volumes.ts";
-import { nameVolumes } from "../../../packages/swarmd/src/shell/worker/docker/task-volumes.ts";
+import { nameVolumes } from "../../../packages/swarmd/src/shell/worker/docker/local-data/task-volumes.ts";
 import { ExecutorError } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { taskVolumeName } from "../../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";

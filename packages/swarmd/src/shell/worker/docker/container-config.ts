@@ -13,7 +13,7 @@ import type { TaskFile } from "../executor/port.ts";
 import { resourceVariables } from "../executor/resource-variables.ts";
 import type { FileRules } from "./file-rules.ts";
 import { toHostConfig } from "./host-config.ts";
-import { portKey } from "./ports.ts";
+import { portKey } from "./networks/ports.ts";
 
 /** The labels that identify a task's container. Docker's swarm mode uses the same ones. */
 export const taskLabels = {

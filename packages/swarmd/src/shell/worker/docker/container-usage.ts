@@ -19,7 +19,7 @@ import type { Clock } from "../../base/clock.ts";
 import { forEachInSlices, readKernelFile } from "../executor/kernel-file.ts";
 import type { TaskReadings } from "../executor/port.ts";
 import { readEngineStats } from "./engine-stats.ts";
-import { attachedNetworks } from "./networks.ts";
+import { attachedNetworks } from "./networks/networks.ts";
 
 const onDemand =
   "samples its tasks only on request, because swarmd cannot read their cgroups: try again in 15 s";

@@ -13,23 +13,23 @@ import { memoryDirectory } from "../executor/memory-files.ts";
 import { ExecutorError, type TaskFile } from "../executor/port.ts";
 import { toContainerConfig } from "./container-config.ts";
 import { joinDebugTarget } from "./debug-target.ts";
-import { deferCopyUp } from "./deferred-copy-up.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
 import { toHostAccess } from "./host-access.ts";
+import type { ImagePuller } from "./images/image-puller.ts";
+import { deferCopyUp } from "./local-data/deferred-copy-up.ts";
+import { leaveMovedVolumesEmpty, nameVolumes } from "./local-data/task-volumes.ts";
+import type { LogRetention } from "./logs/log-retention.ts";
 import {
   findPeerAddresses,
   withHostsFile,
   withOwnExtraHosts,
   writeHostsFile,
-} from "./hosts-file.ts";
-import type { ImagePuller } from "./image-puller.ts";
-import type { LocalNetworks } from "./local-networks.ts";
-import type { LogRetention } from "./log-retention.ts";
-import { keepTmpfsPrivate, type PodLinks } from "./pod-links.ts";
+} from "./networks/hosts-file.ts";
+import type { LocalNetworks } from "./networks/local-networks.ts";
+import { keepTmpfsPrivate, type PodLinks } from "./pods/pod-links.ts";
 import type { TaskContainer } from "./task-container.ts";
-import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
 
 /** Engines with an older API accept only one network when creating a container. */
 const manyNetworksApi = "1.44";

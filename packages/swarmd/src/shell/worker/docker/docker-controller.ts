@@ -30,41 +30,41 @@ import {
   type TaskExit,
   type TaskFile,
 } from "../executor/port.ts";
-import { announcing } from "./announce-addresses.ts";
+import type { ReservedNames } from "./adoption/reserved-names.ts";
 import type { AttachGate } from "./attach-gate.ts";
-import { findUnsigned } from "./check-signature.ts";
 import { ContainerProcess } from "./container-process.ts";
 import { type CreationOptions, createContainer } from "./create-container.ts";
-import type { DatabaseCopies } from "./database-copies.ts";
-import { completeCopyUps } from "./deferred-copy-up.ts";
 import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
 import { EngineFallback, type EngineFallbackOptions } from "./engine-fallback.ts";
 import { canFence, findCgroupRoot } from "./fencing-cgroups.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
-import { findForeignVolume } from "./foreign-volumes.ts";
 import { type GatewayProxy, prepareProxy } from "./gateway-proxy.ts";
 import { findForbidden } from "./host-access.ts";
+import { findUnsigned } from "./images/check-signature.ts";
+import type { DatabaseCopies } from "./local-data/database-copies.ts";
+import { completeCopyUps } from "./local-data/deferred-copy-up.ts";
+import { findForeignVolume } from "./local-data/foreign-volumes.ts";
+import { RedisServers } from "./local-data/redis-servers.ts";
+import { checkNoRival } from "./local-data/rival-containers.ts";
+import { removeVolumes } from "./local-data/task-volumes.ts";
+import { UnmountedDatabases } from "./local-data/unmounted-databases.ts";
+import { ensureVolume } from "./local-data/volume-conflict.ts";
+import { driverVolumes } from "./mounts.ts";
+import { announcing } from "./networks/announce-addresses.ts";
 import {
   findPeerAddresses,
   mountsHostsFile,
   removeHostsFile,
   writeHostsFile,
-} from "./hosts-file.ts";
-import { driverVolumes } from "./mounts.ts";
-import { Pod } from "./pod.ts";
-import { findLinks } from "./pod-links.ts";
-import { clearProgress } from "./pod-progress.ts";
-import { listExposedPorts, toPortStatus } from "./ports.ts";
-import { RedisServers } from "./redis-servers.ts";
-import type { ReservedNames } from "./reserved-names.ts";
-import { checkNoRival } from "./rival-containers.ts";
+} from "./networks/hosts-file.ts";
+import { listExposedPorts, toPortStatus } from "./networks/ports.ts";
+import { Pod } from "./pods/pod.ts";
+import { findLinks } from "./pods/pod-links.ts";
+import { clearProgress } from "./pods/pod-progress.ts";
 import type { StartCheck } from "./start-check.ts";
 import { TaskContainer } from "./task-container.ts";
-import { removeVolumes } from "./task-volumes.ts";
-import { UnmountedDatabases } from "./unmounted-databases.ts";
 import { findUnsupported, usesSubpath } from "./unsupported.ts";
-import { ensureVolume } from "./volume-conflict.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 /** The first API version that can mount a subdirectory of a volume. */

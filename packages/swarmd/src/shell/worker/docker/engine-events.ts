@@ -11,9 +11,9 @@ import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause, settlesWithin } from "../../base/pause.ts";
 import type { Revision } from "../../base/revision-cache.ts";
-import { configOnlyDriver } from "./config-networks.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine, EventFilters } from "./engine.ts";
+import { configOnlyDriver } from "./networks/config-networks.ts";
 
 /** Delay before retrying a failed inspection, in milliseconds. */
 const lookAgainDelayMs = 2000;

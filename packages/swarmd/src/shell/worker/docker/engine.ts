@@ -14,7 +14,7 @@ import { createAgent, createClient } from "./engine-client.ts";
 import { reasonOf, statusCodeOf, unreachable } from "./engine-error.ts";
 import type { DockerInfo, EngineSetup } from "./engine-info.ts";
 import { EngineTransport, type Tolerated } from "./engine-transport.ts";
-import { findPullFailure, type Pull } from "./pull-progress.ts";
+import { findPullFailure, type Pull } from "./images/pull-progress.ts";
 
 /** Added to the task's grace period. */
 const stopTimeoutMs = 60_000;

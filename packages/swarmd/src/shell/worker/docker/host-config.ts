@@ -3,8 +3,8 @@ import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { HostConfig, MountSettings } from "dockerode";
 import type { TaskFile } from "../executor/port.ts";
 import { toFileBinds, toFileMounts, toMounts, toTmpfs } from "./mounts.ts";
-import { attachedNetworks } from "./networks.ts";
-import { toPortBindings } from "./ports.ts";
+import { attachedNetworks } from "./networks/networks.ts";
+import { toPortBindings } from "./networks/ports.ts";
 
 /** Builds a container's host configuration: resources, mounts, networking and security. */
 export function toHostConfig(

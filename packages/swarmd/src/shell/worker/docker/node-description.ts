@@ -15,8 +15,8 @@ import {
 import { builtInFeatures, featureLabel, type NodeFeature } from "@swarmkit/spec/policies";
 import type { PluginInfo } from "dockerode";
 import type { ExecutorDescription } from "../executor/port.ts";
-import type { ConfigNetworkFacts } from "./config-networks.ts";
 import type { DockerGenericResource, DockerInfo } from "./engine-info.ts";
+import type { ConfigNetworkFacts } from "./networks/config-networks.ts";
 
 /** SwarmKit's names for the capabilities of managed plugins. Other capabilities keep their names. */
 const capabilityTypes: Readonly<Record<string, string>> = {

@@ -7,9 +7,9 @@ import type { ForeignTrace, SharedHost } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
 import { isRunning } from "./container-state.ts";
 import type { Engine } from "./engine.ts";
-import { removeHostsFile } from "./hosts-file.ts";
-import { findLanEndpoints } from "./lan-endpoints.ts";
-import { removeVolumes } from "./task-volumes.ts";
+import { removeVolumes } from "./local-data/task-volumes.ts";
+import { removeHostsFile } from "./networks/hosts-file.ts";
+import { findLanEndpoints } from "./networks/lan-endpoints.ts";
 
 /** The `docker` command's default socket. */
 const socketPathDefault = "/var/run/docker.sock";

@@ -7,11 +7,11 @@ import { isEqual } from "../../../core/lib/equal.ts";
 import type { Logger } from "../../base/log.ts";
 import type { Controller, TaskExit } from "../executor/port.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
-import { dnsNamesOf } from "./container-names.ts";
 import type { Engine } from "./engine.ts";
 import type { EngineEvents } from "./engine-events.ts";
-import type { LocalNetworks } from "./local-networks.ts";
-import { attachedNetworks } from "./networks.ts";
+import { dnsNamesOf } from "./networks/container-names.ts";
+import type { LocalNetworks } from "./networks/local-networks.ts";
+import { attachedNetworks } from "./networks/networks.ts";
 
 export interface StandaloneControllerOptions {
   readonly engine: Pick<

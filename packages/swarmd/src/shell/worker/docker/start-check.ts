@@ -7,7 +7,7 @@ import type { Clock } from "../../base/clock.ts";
 import { pause, waitAtMost } from "../../base/pause.ts";
 import { createAgent, createClient } from "./engine-client.ts";
 import { reasonOf, statusCodeOf } from "./engine-error.ts";
-import { findPullFailure } from "./pull-progress.ts";
+import { findPullFailure } from "./images/pull-progress.ts";
 
 const repeatMs: Millis = 10_000;
 /** The minimum time between self-tests for different errors, and for the same one. */

@@ -2,7 +2,7 @@ import type { ContainerSpec, Task } from "@swarmkit/proto/types";
 import { findHostNameFault, lacksCommand } from "@swarmkit/spec";
 import { lacksRoutingMesh } from "../executor/host-ports.ts";
 import { hasUnknownSettings, unknownSettings } from "../executor/unknown-settings.ts";
-import { type AttachedNetwork, attachedNetworks } from "./networks.ts";
+import { type AttachedNetwork, attachedNetworks } from "./networks/networks.ts";
 
 interface NodeFeatures {
   readonly hasOverlays: boolean;

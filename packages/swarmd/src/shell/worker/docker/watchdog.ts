@@ -12,7 +12,7 @@ import { findProcess, type HostProcess, isAlive } from "../executor/host-process
 import { filesDirectory, readFiles, writeFiles } from "../executor/memory-files.ts";
 import type { TaskFence } from "../executor/port.ts";
 import { parseSignal } from "../executor/stop-signal.ts";
-import { lastingOwnerOf } from "./hosts-file.ts";
+import { lastingOwnerOf } from "./networks/hosts-file.ts";
 import { watchdogScript } from "./watchdog-script.ts";
 
 const deadlinePrefix = "deadline.";
