@@ -3,8 +3,8 @@
 import { join } from "node:path";
 import { say } from "../lib/base/run.ts";
 import { benchImage } from "./containers.ts";
-import { AppendFile } from "./disk-append.ts";
 import { usedLogBytes } from "./managers.ts";
+import { AppendFile } from "./raft/disk-append.ts";
 import type { Figure } from "./report.ts";
 import { median, ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";

@@ -3,8 +3,8 @@
 import { GoEngine } from "../lib/hosts/go-engine.ts";
 import { ControlCaller } from "../lib/swarm/control-caller.ts";
 import { Control, type ControlClient } from "./control.ts";
-import type { Entrance } from "./crowd.ts";
 import type { Place } from "./managers.ts";
+import type { Entrance } from "./scale/crowd.ts";
 
 export interface DockerManager {
   /** Includes the version. */

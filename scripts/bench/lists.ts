@@ -3,9 +3,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type LocalNode, toNodeCommand } from "../lib/swarm/local-swarm.ts";
-import { fillStore, services, tasks } from "./full-store.ts";
 import { type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
+import { fillStore, services, tasks } from "./scale/full-store.ts";
 import { summarize } from "./statistics.ts";
 
 interface Listed {

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type LocalNode, LocalSwarm } from "../lib/swarm/local-swarm.ts";
 import { Control } from "./control.ts";
-import type { Entrance } from "./crowd.ts";
+import type { Entrance } from "./scale/crowd.ts";
 
 /** The context of a standalone benchmark. */
 export interface Place {

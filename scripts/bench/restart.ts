@@ -3,10 +3,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { say, waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
 import { readMemory } from "./everyday/footprint.ts";
-import { fillStore, services, tasks } from "./full-store.ts";
 import { inspectorFlag, readHeap } from "./inspector.ts";
 import { connect, type Managers, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
+import { fillStore, services, tasks } from "./scale/full-store.ts";
 import { ratios, summarize } from "./statistics.ts";
 
 const serveTimeoutMs = 120_000;

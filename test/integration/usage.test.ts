@@ -8,7 +8,7 @@ import {
   type Task,
   type TaskUsage,
 } from "../../packages/proto/src/index.ts";
-import { toTaskStats } from "../../packages/swarmctl/src/format/task-stats.ts";
+import { toTaskStats } from "../../packages/swarmctl/src/format/tasks/task-stats.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { RpcClient } from "../../packages/swarmd/src/shell/grpc/client/client.ts";
 import { ContainerUsage } from "../../packages/swarmd/src/shell/worker/docker/container-usage.ts";

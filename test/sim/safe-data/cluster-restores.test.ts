@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
 import { listRecords } from "../../../packages/spec/src/swarm-state.ts";
 import { expandTemplate } from "../../../packages/spec/src/template/index.ts";
-import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/task-dns-names.ts";
+import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/networks/task-dns-names.ts";
 import { taskScope } from "../../../packages/swarmd/src/core/model/task-scope.ts";
 import { backup, member, nameOf, node, safeWorld } from "./cluster-world.ts";
 

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { identityRecords } from "../../../packages/spec/src/clusters/index.ts";
 import { findRecord } from "../../../packages/spec/src/swarm-state.ts";
-import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/task-dns-names.ts";
+import { dnsNamesOf } from "../../../packages/swarmd/src/core/model/networks/task-dns-names.ts";
 import { addressOf } from "../volumes/stack-steps.ts";
 import { member, node, safeWorld, World, withoutAddress } from "./cluster-world.ts";
 

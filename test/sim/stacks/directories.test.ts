@@ -4,7 +4,7 @@ import { homeRecords } from "../../../packages/spec/src/local-data/directories.t
 import { writesLocalData } from "../../../packages/spec/src/local-data/local-volumes.ts";
 import { reaches } from "../../../packages/spec/src/local-data/model.ts";
 import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
-import { detectUnprotectedData } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { detectUnprotectedData } from "../../../packages/spec/src/problems/detect/detect-swarm.ts";
 import { listUnsaved } from "../../../packages/swarmd/src/core/backups/saved-data.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";

@@ -1,6 +1,6 @@
 // A replica never goes on silently without files that it has written: not if they have vanished, nor after a failover.
 import { expect, test } from "vitest";
-import { detectDivergedVolumes } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { detectDivergedVolumes } from "../../../packages/spec/src/problems/detect/detect-swarm.ts";
 import { Share } from "../node/memory-files.ts";
 import { server, web } from "./directory-hosts.ts";
 import { OldCopyHosts } from "./old-copy-hosts.ts";

@@ -3,7 +3,7 @@ import type { Cluster, UpdateClusterRequest } from "../../../packages/proto/gen/
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import type { Provenance } from "../../../packages/spec/src/access/index.ts";
 import { statusRecords } from "../../../packages/spec/src/backups/index.ts";
-import { detectOffboardings } from "../../../packages/spec/src/problems/detect-offboardings.ts";
+import { detectOffboardings } from "../../../packages/spec/src/problems/detect/detect-offboardings.ts";
 import type { SwarmFacts } from "../../../packages/spec/src/problems/swarm-facts.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { formatKit, statusRecords } from "../../../packages/spec/src/backups/index.ts";
 import { parseLoan, toLoanClaim } from "../../../packages/spec/src/loans/index.ts";
-import { detectOffboardings } from "../../../packages/spec/src/problems/detect-offboardings.ts";
+import { detectOffboardings } from "../../../packages/spec/src/problems/detect/detect-offboardings.ts";
 import { claimKey, claimRecords } from "../../../packages/spec/src/records/index.ts";
 import { runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import * as status from "../../../packages/swarmd/src/core/backups/backup-status.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { withHostFaults } from "../../../packages/spec/src/fitness/index.ts";
 import { moveRecords } from "../../../packages/spec/src/local-data/records.ts";
 import { readUnfitWait } from "../../../packages/spec/src/local-data/task-moves.ts";
-import { detectDivergedVolumes } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { detectDivergedVolumes } from "../../../packages/spec/src/problems/detect/detect-swarm.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Share } from "../node/memory-files.ts";

@@ -1,7 +1,7 @@
 // A directory whose identity has changed is not the data, even if it has files.
 import { expect, test } from "vitest";
 import { statusRecords } from "../../../packages/spec/src/backups/index.ts";
-import { detectOtherDirectories } from "../../../packages/spec/src/problems/detect-swarm.ts";
+import { detectOtherDirectories } from "../../../packages/spec/src/problems/detect/detect-swarm.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { BackupHosts, backupLabels } from "./backup-hosts.ts";

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from "node:crypto";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { getCodec } from "../../../packages/proto/src/index.ts";
-import { detectExpiringKeys } from "../../../packages/spec/src/problems/detect-keys.ts";
+import { detectExpiringKeys } from "../../../packages/spec/src/problems/detect/detect-keys.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { formatCredential } from "../../../packages/swarmctl/src/client/tls/credential.ts";
 import { createUserKey } from "../../../packages/swarmctl/src/client/tls/user-key.ts";

@@ -3,16 +3,16 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { ownerIdOf } from "../releases/index.ts";
-import { detectCrowdedClusters } from "./detect-clusters.ts";
-import { detectInterruptions } from "./detect-deployments.ts";
-import { detectFloatingIp } from "./detect-floating-ip.ts";
-import { detectExpiringKeys } from "./detect-keys.ts";
-import { detectDiscardedLimits } from "./detect-limits.ts";
-import { detectOffboardings } from "./detect-offboardings.ts";
-import { detectFailingReceivers } from "./detect-receivers.ts";
-import { detectRuns } from "./detect-releases.ts";
-import { detectClosedRoutes } from "./detect-routes.ts";
-import { detectService } from "./detect-service.ts";
+import { detectCrowdedClusters } from "./detect/detect-clusters.ts";
+import { detectInterruptions } from "./detect/detect-deployments.ts";
+import { detectFloatingIp } from "./detect/detect-floating-ip.ts";
+import { detectExpiringKeys } from "./detect/detect-keys.ts";
+import { detectDiscardedLimits } from "./detect/detect-limits.ts";
+import { detectOffboardings } from "./detect/detect-offboardings.ts";
+import { detectFailingReceivers } from "./detect/detect-receivers.ts";
+import { detectRuns } from "./detect/detect-releases.ts";
+import { detectClosedRoutes } from "./detect/detect-routes.ts";
+import { detectService } from "./detect/detect-service.ts";
 import {
   detectBackups,
   detectCertificates,
@@ -26,7 +26,7 @@ import {
   detectUnawareManagers,
   detectUnprotectedData,
   detectUnrestorable,
-} from "./detect-swarm.ts";
+} from "./detect/detect-swarm.ts";
 import { detectUnfenced } from "./explain-fencing.ts";
 import { detectLostManager, detectNode, detectOutage } from "./node-problem.ts";
 import {

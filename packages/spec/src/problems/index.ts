@@ -1,8 +1,8 @@
 // Explains what is wrong in a swarm and what to do, in the words that the CLI, the UIs and notifications share.
 
 export { excerptsMax, keepCause } from "../text/excerpts.ts";
-export { judgeFloatingIp } from "./detect-floating-ip.ts";
-export { receiverProblemId } from "./detect-receivers.ts";
+export { judgeFloatingIp } from "./detect/detect-floating-ip.ts";
+export { receiverProblemId } from "./detect/detect-receivers.ts";
 export { detectors, type Examined, examine, findProblems, listSubjects } from "./detectors.ts";
 export {
   Excerpt,

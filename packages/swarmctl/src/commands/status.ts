@@ -5,7 +5,7 @@ import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect
 import { detail, formatDetails } from "../format/details.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { toPrintable } from "../format/printable.ts";
-import { formatReport } from "../format/task-explanation.ts";
+import { formatReport } from "../format/tasks/task-explanation.ts";
 import type { CommandContext } from "../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../operations/command/define-command.ts";
 import { loadExcerpt } from "../operations/last-log-lines.ts";

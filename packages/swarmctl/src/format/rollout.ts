@@ -16,7 +16,7 @@ import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 import { withDetails } from "./progress.ts";
-import { describeTaskProblem } from "./task-event.ts";
+import { describeTaskProblem } from "./tasks/task-event.ts";
 
 export interface Counts {
   readonly ready: number;

@@ -24,7 +24,7 @@ import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { toPrintable } from "@swarmkit/spec/text";
 import { CliError } from "../base/errors.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
-import { listPlanWarnings, plannedTaskName, summarizePlan } from "../format/task-plan.ts";
+import { listPlanWarnings, plannedTaskName, summarizePlan } from "../format/tasks/task-plan.ts";
 import { toLowerCase } from "../view-model/node-row.ts";
 import type { Step } from "../view-model/steps.ts";
 import { reviewHere, throwFirstError } from "./admission.ts";

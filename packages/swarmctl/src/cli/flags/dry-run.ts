@@ -1,6 +1,6 @@
 import type { DeepPartial, PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
 import { CommandExit, exitCodes, usageError } from "../../base/errors.ts";
-import { formatTaskPlan } from "../../format/task-plan.ts";
+import { formatTaskPlan } from "../../format/tasks/task-plan.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
 import { describeTaskPlan, loadCheckedPlan, type PlanOptions } from "../../operations/task-plan.ts";

@@ -2,7 +2,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
 import type { NamesById } from "../../format/names.ts";
 import { formatTable } from "../../format/table.ts";
-import { toSlotTable } from "../../format/task-table.ts";
+import { toSlotTable } from "../../format/tasks/task-table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 
 /** Formats the task table at the end of `inspect` output. Empty if there are no tasks. */

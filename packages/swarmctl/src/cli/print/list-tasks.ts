@@ -4,9 +4,9 @@ import type { DeepPartial, ListTasksRequestFilters, Task } from "@swarmkit/proto
 import { isCurrent } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { Filters } from "../../base/parse/filters.ts";
-import { describeCrashLoops } from "../../format/crash-loops.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { sortTasks, toTaskTable } from "../../format/task-table.ts";
+import { describeCrashLoops } from "../../format/tasks/crash-loops.ts";
+import { sortTasks, toTaskTable } from "../../format/tasks/task-table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../operations/command/define-command.ts";
 import { findNode, findService } from "../../operations/find-object.ts";

@@ -1,6 +1,10 @@
 import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
 import { type ListFlags, listFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
-import { type ListedBackup, toBackupTable, toListedBackup } from "../../format/backup-tables.ts";
+import {
+  type ListedBackup,
+  toBackupTable,
+  toListedBackup,
+} from "../../format/local-data/backup-tables.ts";
 import { findDeployerStacks, outsideStacks } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 

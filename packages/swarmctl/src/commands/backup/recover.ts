@@ -30,8 +30,8 @@ import {
   toRecoveryPoint,
 } from "../../cli/flags/recovery-flags.ts";
 import { ignoring } from "../../client/rpc-error.ts";
-import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { describeSkip } from "../../format/jobs.ts";
+import { describeRestore, formatNotes } from "../../format/local-data/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { awaitBackup, readBackupStatus } from "../../operations/backups/await-jobs.ts";

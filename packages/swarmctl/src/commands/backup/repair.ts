@@ -1,7 +1,7 @@
 import { listRecords } from "@swarmkit/proto/records";
 import { type CheckRecord, statusRecords, swarmKey } from "@swarmkit/spec/backups";
 import { CliError } from "../../base/errors.ts";
-import { toListedBackup } from "../../format/backup-tables.ts";
+import { toListedBackup } from "../../format/local-data/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { awaitCheck, failIfDamaged } from "../../operations/backups/await-jobs.ts";
 import type { CommandContext } from "../../operations/command/context.ts";

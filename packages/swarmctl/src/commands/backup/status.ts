@@ -4,7 +4,7 @@ import {
   showsTable,
   writeList,
 } from "../../cli/print/output-flags.ts";
-import { toStatusTable } from "../../format/backup-tables.ts";
+import { toStatusTable } from "../../format/local-data/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";

@@ -1,7 +1,7 @@
 import type { CertificateStatus } from "@swarmkit/proto/types";
 import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
 import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
-import { toCertificateTable } from "../../format/gateway.ts";
+import { toCertificateTable } from "../../format/networks/gateway.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
 const keys: FilterKeys<CertificateStatus> = { name: prefixKey(({ name }) => name) };

@@ -6,7 +6,7 @@ import {
   describeExplanations,
   describeOutdatedSettings,
   toCertificateTable,
-} from "../../format/gateway.ts";
+} from "../../format/networks/gateway.ts";
 import { formatTable } from "../../format/table.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";

@@ -4,7 +4,7 @@ import {
   findBrokenPaths,
   findNetworkHealth,
   formatNetworkHealth,
-} from "../../format/network-health.ts";
+} from "../../format/networks/network-health.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 

@@ -2,7 +2,7 @@ import type { Network } from "@swarmkit/proto/types";
 import { findNetworkUse, type NetworkUse } from "@swarmkit/spec/problems";
 import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { toMemberTable } from "../../format/member-table.ts";
-import { formatNetwork } from "../../format/networks.ts";
+import { formatNetwork } from "../../format/networks/networks.ts";
 import { formatTable } from "../../format/table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { AnyCommand } from "../../operations/command/define-command.ts";

@@ -2,7 +2,7 @@ import { filterObjects } from "../../cli/filters/filter-key.ts";
 import { networkKeys } from "../../cli/filters/keys/network.ts";
 import { narrowLabels } from "../../cli/filters/narrow.ts";
 import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
-import { toNetworkTable } from "../../format/networks.ts";
+import { toNetworkTable } from "../../format/networks/networks.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
 export const networkLs: AnyCommand = defineCommand<ListFlags>({

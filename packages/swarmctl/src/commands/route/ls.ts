@@ -3,7 +3,7 @@ import { routeKey } from "@swarmkit/spec/gateway";
 import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
 import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { readSwarm } from "../../client/load-state.ts";
-import { type ListedRoute, toRouteTable } from "../../format/gateway.ts";
+import { type ListedRoute, toRouteTable } from "../../format/networks/gateway.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { printFindings } from "../../operations/print-findings.ts";
 

@@ -13,7 +13,7 @@ import { CliError, usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, exitAsFlagged, isDryRun } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { formatTaskPlan } from "../../format/task-plan.ts";
+import { formatTaskPlan } from "../../format/tasks/task-plan.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";

@@ -3,7 +3,7 @@
 import { CliError } from "../../base/errors.ts";
 import { type DryRunFlags, exitAsFlagged } from "../../cli/flags/dry-run.ts";
 import { RpcError } from "../../client/rpc-error.ts";
-import { formatTaskPlan } from "../../format/task-plan.ts";
+import { formatTaskPlan } from "../../format/tasks/task-plan.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import { describeTaskPlan, loadCheckedPlan } from "../../operations/task-plan.ts";

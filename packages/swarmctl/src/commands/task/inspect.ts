@@ -1,8 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import { defineInspect } from "../../cli/print/inspect-output.ts";
-import { formatTask } from "../../format/inspect-task.ts";
 import { formatTable } from "../../format/table.ts";
-import { toSlotTable } from "../../format/task-table.ts";
+import { formatTask } from "../../format/tasks/inspect-task.ts";
+import { toSlotTable } from "../../format/tasks/task-table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { AnyCommand } from "../../operations/command/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";

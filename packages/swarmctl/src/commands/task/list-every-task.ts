@@ -2,7 +2,7 @@
 import type { Task, TaskPage } from "@swarmkit/proto/types";
 import { type ListFlags, writeList } from "../../cli/print/output-flags.ts";
 import type { NamesById } from "../../format/names.ts";
-import { toTaskTable } from "../../format/task-table.ts";
+import { toTaskTable } from "../../format/tasks/task-table.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { FlagValues } from "../../operations/command/define-command.ts";
 import { loadNodeNames, loadServiceNames } from "../../operations/load-names.ts";

@@ -8,8 +8,8 @@ import {
   toStatsRows,
   toStatsTable,
   toTaskStats,
-} from "../../format/task-stats.ts";
-import { sortTasks } from "../../format/task-table.ts";
+} from "../../format/tasks/task-stats.ts";
+import { sortTasks } from "../../format/tasks/task-table.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import { askEngines } from "../../operations/ask-engines.ts";
 import type { CommandContext } from "../../operations/command/context.ts";

@@ -13,7 +13,7 @@ import { CliError } from "../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { formatReport } from "../../format/task-explanation.ts";
+import { formatReport } from "../../format/tasks/task-explanation.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findNamedService, findTask } from "../../operations/find-object.ts";

@@ -1,6 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { shortenImageName } from "@swarmkit/spec";
-import type { TaskTableFacts } from "../task-table.ts";
+import type { TaskTableFacts } from "../tasks/task-table.ts";
 import { formatAgo } from "../time.ts";
 import { formatPorts } from "./ports.ts";
 import { type RowOf, type Rows, toWord } from "./row.ts";

@@ -16,8 +16,8 @@ import {
 } from "@swarmkit/spec/overlay";
 import { formatAdvice } from "@swarmkit/spec/text";
 import { formatError } from "../../base/errors.ts";
-import { explainPublicPaths, type NamedPath } from "../../format/explain-public-paths.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
+import { explainPublicPaths, type NamedPath } from "../../format/networks/explain-public-paths.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { addressOf, checkFirewall, checkVrrp, openPorts } from "../doctor/check-firewall.ts";

@@ -8,7 +8,7 @@ import { toSwarmState } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { CliError } from "../../base/errors.ts";
 import { version as ownVersion } from "../../base/version.ts";
-import { describeOutdatedSettings } from "../../format/gateway.ts";
+import { describeOutdatedSettings } from "../../format/networks/gateway.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { HostPackage, ServedRelease } from "../../operations/command/host-access.ts";

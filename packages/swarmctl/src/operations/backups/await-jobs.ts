@@ -15,7 +15,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { adviseRetry } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
-import { checkActivities } from "../../format/backup-tables.ts";
+import { checkActivities } from "../../format/local-data/backup-tables.ts";
 import { formatTransfer } from "../../format/progress.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../command/context.ts";

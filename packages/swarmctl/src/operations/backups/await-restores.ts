@@ -18,7 +18,7 @@ import { describeCurrent } from "@swarmkit/spec/releases";
 import { adviseRetry, formatAction, formatRestoreCommand, wireTexts } from "@swarmkit/spec/text";
 import { CliError } from "../../base/errors.ts";
 import { skipFailure } from "../../client/rpc-error.ts";
-import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { describeRestore, formatNotes } from "../../format/local-data/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { newestFirst } from "../../format/time.ts";
 import type { Step } from "../../view-model/steps.ts";

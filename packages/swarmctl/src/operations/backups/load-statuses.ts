@@ -25,7 +25,11 @@ import { claimRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { SwarmState } from "@swarmkit/spec/swarm-state";
-import { describeCheck, type ListedStatus, toListedStatus } from "../../format/backup-tables.ts";
+import {
+  describeCheck,
+  type ListedStatus,
+  toListedStatus,
+} from "../../format/local-data/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { hasUserRole } from "../caller-rights.ts";
 import type { CommandContext } from "../command/context.ts";

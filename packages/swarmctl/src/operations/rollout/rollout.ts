@@ -5,7 +5,7 @@ import { isCurrent, isGlobal, isWanted } from "@swarmkit/spec";
 import { placeName, placeOf, type TasksByPlace } from "@swarmkit/spec/problems";
 import type { NamesById } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { describeTaskEvent, type TaskEvent } from "../../format/task-event.ts";
+import { describeTaskEvent, type TaskEvent } from "../../format/tasks/task-event.ts";
 import { countInstances, type Instances } from "./count-instances.ts";
 import { type Cause, explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";

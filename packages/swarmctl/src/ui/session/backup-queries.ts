@@ -1,7 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
 import { ignoring } from "../../client/rpc-error.ts";
-import { toListedBackup } from "../../format/backup-tables.ts";
+import { toListedBackup } from "../../format/local-data/backup-tables.ts";
 import { awaitRepository } from "../../operations/backups/await-repository.ts";
 import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";

@@ -4,7 +4,7 @@ import { countTasks } from "@swarmkit/spec";
 import { type Member, mapMembers } from "@swarmkit/spec/pods";
 import { formatService } from "../../cli/service-settings/format-service.ts";
 import { formatNode } from "../../format/inspect-node.ts";
-import { formatTask } from "../../format/inspect-task.ts";
+import { formatTask } from "../../format/tasks/inspect-task.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { findNode, findService, findTask } from "../../operations/find-object.ts";
 import { loadNodeNames } from "../../operations/load-names.ts";

@@ -11,12 +11,12 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import { ignoring, isUnknownCall } from "../../client/rpc-error.ts";
 import { describeTrouble } from "../../client/trouble.ts";
-import { stateOf } from "../../format/gateway.ts";
 import {
   describeLastUse,
   type LocalVolume,
   toLocalVolumes,
 } from "../../format/local-data/local-volumes.ts";
+import { stateOf } from "../../format/networks/gateway.ts";
 import { toMs } from "../../format/time.ts";
 import { describeState } from "../../format/volumes.ts";
 import type { CommandContext } from "../../operations/command/context.ts";

@@ -6,7 +6,7 @@ import { isWritableBind } from "@swarmkit/spec/local-data";
 import { listContainers } from "@swarmkit/spec/pods";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
-import { isFixed } from "../model/fixed-addresses.ts";
+import { isFixed } from "../model/networks/fixed-addresses.ts";
 import { hasFailedToStart } from "../model/start-failure.ts";
 import type { CallOutcome } from "./call.ts";
 

@@ -21,7 +21,7 @@ import { wireTexts } from "@swarmkit/spec/text";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { fromTimestamp, type Millis, toTimestamp } from "../lib/time.ts";
-import { overlayNetworkIds } from "../model/overlay-networks.ts";
+import { overlayNetworkIds } from "../model/networks/overlay-networks.ts";
 import { startingMessage } from "../model/start-failure.ts";
 import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
 import { withoutCredentials } from "./registry-credentials.ts";

@@ -12,7 +12,7 @@ import { isSameSlot } from "@swarmkit/spec/local-data-operations";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { hasStoppingPredecessor } from "../local-data/predecessors.ts";
-import { overlayNetworkIds } from "../model/overlay-networks.ts";
+import { overlayNetworkIds } from "../model/networks/overlay-networks.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import { Dependencies, type DependencyState, type TaskDependencies } from "./dependencies.ts";
 import { LocalRestarts } from "./local-restarts.ts";

@@ -3,7 +3,7 @@ import { needsIngress, wantedNetworks } from "@swarmkit/spec";
 import { hasSwarmAddresses } from "@swarmkit/spec/addresses";
 import { resolvePorts } from "@swarmkit/spec/merge-specs";
 import { isEqual } from "../lib/equal.ts";
-import { keepsAddressesOn } from "../model/kept-addresses.ts";
+import { keepsAddressesOn } from "../model/networks/kept-addresses.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import { pickAddress, placeAt } from "./addresses.ts";
 import { findAllocated, noIngress, type ServiceFacts } from "./allocate-service.ts";

@@ -12,7 +12,7 @@ import { findCluster } from "@swarmkit/spec/swarm-state";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { overlayNetworkIds } from "../model/overlay-networks.ts";
+import { overlayNetworkIds } from "../model/networks/overlay-networks.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { type Component, listInherited, type Term } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";

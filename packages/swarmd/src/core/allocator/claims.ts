@@ -2,7 +2,7 @@
 // on the object, so a new leader can rebuild them from the store, whichever leader allocated them.
 import type { Network, NetworkAttachment, Node, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted, parseIpv4, vxlanIdsOption } from "@swarmkit/spec";
-import { addressRoleOf, listKeepable } from "../model/kept-addresses.ts";
+import { addressRoleOf, listKeepable } from "../model/networks/kept-addresses.ts";
 
 /** One number in a number space: an address on a network, a published port for a protocol, or a VXLAN ID. */
 export interface Claim {

@@ -6,7 +6,7 @@ import { hasSwarmAddresses } from "@swarmkit/spec/addresses";
 import { isNodeLost } from "@swarmkit/spec/fitness";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
 import { wireTexts } from "@swarmkit/spec/text";
-import { isFixed, isStandby, reservedAttachmentsOf } from "../model/fixed-addresses.ts";
+import { isFixed, isStandby, reservedAttachmentsOf } from "../model/networks/fixed-addresses.ts";
 import { changesReplaceAfter } from "../records/slot-data.ts";
 import { holdsFixedAddress } from "../records/task-liveness.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";

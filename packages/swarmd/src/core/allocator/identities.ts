@@ -19,7 +19,7 @@ import {
   findRecord,
   findResources,
 } from "@swarmkit/spec/swarm-state";
-import { addressRoleOf, sharesAddress } from "../model/kept-addresses.ts";
+import { addressRoleOf, sharesAddress } from "../model/networks/kept-addresses.ts";
 import { findStandIn } from "../records/stand-ins.ts";
 import type { ReadView } from "../store/types.ts";
 

@@ -2,7 +2,7 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
-import { fillNetworkKeys, rotateNetworkKeys } from "../model/network-keys.ts";
+import { fillNetworkKeys, rotateNetworkKeys } from "../model/networks/network-keys.ts";
 import type { Component } from "../store/component.ts";
 import type { Batch } from "../store/types.ts";
 

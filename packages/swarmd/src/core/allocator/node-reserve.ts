@@ -3,7 +3,7 @@
 // scheduler.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { addCount } from "../lib/keyed.ts";
-import { overlayNetworkIds } from "../model/overlay-networks.ts";
+import { overlayNetworkIds } from "../model/networks/overlay-networks.ts";
 
 export class NodeReserve {
   readonly #pendingTasks = new Members();

@@ -25,7 +25,11 @@ import { isCronJob } from "@swarmkit/spec/releases";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { findFailureAction } from "@swarmkit/spec/update-rules";
 import { type Refusal, refuse } from "../lib/outcome.ts";
-import { fixedAttachmentsOf, isFixed, reservedAttachmentsOf } from "../model/fixed-addresses.ts";
+import {
+  fixedAttachmentsOf,
+  isFixed,
+  reservedAttachmentsOf,
+} from "../model/networks/fixed-addresses.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** `before` is undefined for a new service. */

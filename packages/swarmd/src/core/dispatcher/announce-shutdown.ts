@@ -5,7 +5,7 @@ import { judgeFitness, parseStopReason, withStopReport } from "@swarmkit/spec/fi
 import { isAvailable } from "@swarmkit/spec/health";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { overlayNetworkIds } from "../model/overlay-networks.ts";
+import { overlayNetworkIds } from "../model/networks/overlay-networks.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** The description that the node sends when it registers again replaces this one. */

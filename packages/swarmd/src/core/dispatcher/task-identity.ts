@@ -9,9 +9,9 @@ import {
   readTaskPolicy,
   utsPolicy,
 } from "@swarmkit/spec/policies";
-import { isStandby } from "../model/fixed-addresses.ts";
-import { addressRoleOf, listKeepable } from "../model/kept-addresses.ts";
-import { hostnameOf } from "../model/task-dns-names.ts";
+import { isStandby } from "../model/networks/fixed-addresses.ts";
+import { addressRoleOf, listKeepable } from "../model/networks/kept-addresses.ts";
+import { hostnameOf } from "../model/networks/task-dns-names.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import { formatOwner } from "../model/task-scope.ts";
 import { findStandIn } from "../records/stand-ins.ts";

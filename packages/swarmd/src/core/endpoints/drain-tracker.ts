@@ -3,7 +3,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { stopReasonOf } from "@swarmkit/spec/fitness";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
-import { overlayNetworkIds } from "../model/overlay-networks.ts";
+import { overlayNetworkIds } from "../model/networks/overlay-networks.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 
 export class DrainTracker {

@@ -21,7 +21,7 @@ import {
   placesOfTask,
   toCarriedNetwork,
   toCarriedService,
-} from "../model/overlay-records.ts";
+} from "../model/networks/overlay-records.ts";
 import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { findTargetPorts, isExposed } from "./target-ports.ts";

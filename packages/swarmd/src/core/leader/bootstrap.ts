@@ -3,7 +3,7 @@ import { ingressName, predefinedLabel } from "@swarmkit/spec";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import type { IdSource } from "../lib/ids.ts";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
-import { fillNetworkKeys } from "../model/network-keys.ts";
+import { fillNetworkKeys } from "../model/networks/network-keys.ts";
 import { type ClusterInit, createCluster } from "../model/new-cluster.ts";
 import { createNode } from "../model/new-node.ts";
 import type { WriteTransaction } from "../store/types.ts";

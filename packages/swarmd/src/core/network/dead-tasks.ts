@@ -4,7 +4,7 @@ import type { EncryptionKey, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { isUnhealthy } from "@swarmkit/spec/health";
 import type { Millis } from "../lib/time.ts";
-import { keyRingOf } from "../model/network-keys.ts";
+import { keyRingOf } from "../model/networks/network-keys.ts";
 import { bare } from "./addresses.ts";
 import { type EndpointMap, mayServe, pathIdOf } from "./endpoint-map.ts";
 

@@ -16,7 +16,7 @@ import {
   wireGuardBytes,
 } from "@swarmkit/spec/overlay";
 import type { Millis } from "../lib/time.ts";
-import { keyRingOf } from "../model/network-keys.ts";
+import { keyRingOf } from "../model/networks/network-keys.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 export const tunnelInterface = "sk-wg";

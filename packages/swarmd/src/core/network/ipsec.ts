@@ -4,7 +4,7 @@ import type { EncryptionKey } from "@swarmkit/proto/types";
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import { isEncrypted } from "@swarmkit/spec/overlay";
 import { toMappedBytes } from "../gossip/wire/host.ts";
-import { keyRingOf } from "../model/network-keys.ts";
+import { keyRingOf } from "../model/networks/network-keys.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 /** The firewall mark of packets to encrypt, also used as the `reqid` of the security associations. */

@@ -7,7 +7,12 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { factsOf, placesOfNode, placesOfTask, toCarriedNetwork } from "../model/overlay-records.ts";
+import {
+  factsOf,
+  placesOfNode,
+  placesOfTask,
+  toCarriedNetwork,
+} from "../model/networks/overlay-records.ts";
 
 export function toOwnRecords(node: Node, tasks: readonly Task[]): EndpointsMessage {
   const attachments = [...node.attachments, ...tasks.flatMap(({ networks }) => networks)];

@@ -7,7 +7,7 @@ import { isNodeLost } from "@swarmkit/spec/fitness";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findRebootWaitMs } from "@swarmkit/spec/local-data-operations";
 import { readPolicy, replaceAfterPolicy } from "@swarmkit/spec/policies";
-import { isFixed } from "../model/fixed-addresses.ts";
+import { isFixed } from "../model/networks/fixed-addresses.ts";
 import type { ReadView } from "../store/types.ts";
 import { findReplaceAfterMs } from "./slot-data.ts";
 

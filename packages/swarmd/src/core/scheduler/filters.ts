@@ -12,7 +12,7 @@ import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { pressuresOf } from "@swarmkit/spec/local-data";
 import { diagnoses } from "@swarmkit/spec/placement";
 import { supportsStateful } from "@swarmkit/spec/policies";
-import { hostPorts } from "../model/host-ports.ts";
+import { hostPorts } from "../model/networks/host-ports.ts";
 import { clusterMounts, hasMounts } from "../model/volume-sources.ts";
 import { listOutdatedDirectories, listPathVerdicts } from "../records/directories.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";

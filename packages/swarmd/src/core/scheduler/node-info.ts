@@ -2,7 +2,7 @@ import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { addCount } from "../lib/keyed.ts";
 import type { Millis } from "../lib/time.ts";
-import { hostPorts } from "../model/host-ports.ts";
+import { hostPorts } from "../model/networks/host-ports.ts";
 import type { DeferredTasks } from "../store/steady-services.ts";
 import type { NodeLoad } from "../store/task-totals.ts";
 import { GenericLedger, type GenericRequest } from "./generic-resources.ts";

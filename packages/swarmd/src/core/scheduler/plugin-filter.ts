@@ -3,7 +3,7 @@ import { overlayDriver } from "@swarmkit/spec";
 import { canEncrypt, isEncrypted, networkHindranceOf } from "@swarmkit/spec/overlay";
 import { diagnoses } from "@swarmkit/spec/placement";
 import { listMembers } from "@swarmkit/spec/pods";
-import { diagnoseConfigFrom } from "../model/network-plugins.ts";
+import { diagnoseConfigFrom } from "../model/networks/network-plugins.ts";
 import { isPluginNamed } from "../model/plugin-name.ts";
 import type { Filter } from "./filter.ts";
 

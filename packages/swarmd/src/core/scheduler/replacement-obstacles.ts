@@ -10,7 +10,7 @@ import {
 } from "@swarmkit/spec";
 import type { FindObstacles, Obstacle, Proposal } from "@swarmkit/spec/admission";
 import { findDataNode } from "@swarmkit/spec/data-model";
-import { hostPorts } from "../model/host-ports.ts";
+import { hostPorts } from "../model/networks/host-ports.ts";
 import type { Filter } from "./filter.ts";
 import { nodeFilters, resourceFilter } from "./filters.ts";
 import { toGenericRequest } from "./generic-resources.ts";

@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
-import { hostPorts } from "../model/host-ports.ts";
+import { hostPorts } from "../model/networks/host-ports.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Returns the node on which the task takes over its predecessor's host ports and its place among the replicas. */

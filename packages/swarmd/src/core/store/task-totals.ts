@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { addCount } from "../lib/keyed.ts";
-import { hostPorts } from "../model/host-ports.ts";
+import { hostPorts } from "../model/networks/host-ports.ts";
 import type { StoreEvent } from "./types.ts";
 
 /** What the plain running tasks of a node use. */

@@ -1,7 +1,7 @@
 import { createConnection, createServer, type Socket } from "node:net";
 import { addAbortSignal } from "node:stream";
 import type { Millis } from "../../core/lib/time.ts";
-import { listen, trackConnections } from "./listen.ts";
+import { listen, trackConnections } from "./net/listen.ts";
 
 /** A process that holds the lock this long is assumed to be suspended or not to be swarmd. */
 const turnMsMax: Millis = 30_000;

@@ -2,8 +2,8 @@
 
 import type { Cluster, ExternalCA, GenericResource } from "@swarmkit/proto/types";
 import type { Permission } from "@swarmkit/spec/policies";
-import type { HostPort } from "./address.ts";
 import type { LogLevel } from "./log.ts";
+import type { HostPort } from "./net/address.ts";
 
 /** How a node runs its tasks. */
 export type ExecutorKind = "docker" | "process" | "fake";

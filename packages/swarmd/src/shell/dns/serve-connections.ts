@@ -1,7 +1,7 @@
 // DNS over TCP (RFC 7766): length-prefixed messages on a bounded number of connections.
 import type { Server, Socket } from "node:net";
 import type { Millis } from "../../core/lib/time.ts";
-import { trackConnections } from "../base/listen.ts";
+import { trackConnections } from "../base/net/listen.ts";
 import { withLength } from "./dns-message.ts";
 
 export const connectionsMax = 100;

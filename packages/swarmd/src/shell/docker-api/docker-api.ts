@@ -1,12 +1,12 @@
 import type { Server, Socket } from "node:net";
 import type { ClusterEvent } from "../../core/docker-api/events.ts";
 import type { Load } from "../../core/lib/load.ts";
-import { formatHostPort } from "../base/address.ts";
 import type { Clock } from "../base/clock.ts";
-import { listenOnPort } from "../base/listen.ts";
 import type { Logger } from "../base/log.ts";
+import { formatHostPort } from "../base/net/address.ts";
+import { listenOnPort } from "../base/net/listen.ts";
+import { createSocketDirectory, listenOnSocket } from "../base/net/unix-socket.ts";
 import type { DockerApiAddress } from "../base/swarmd-flags.ts";
-import { createSocketDirectory, listenOnSocket } from "../base/unix-socket.ts";
 import { containerRoutes } from "./containers/container-routes.ts";
 import { EngineEvents } from "./containers/engine-events.ts";
 import { admitUser, type KeyPeer } from "./http/admit-user.ts";

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { parseHost, toHost } from "../../core/gossip/wire/host.ts";
 import type { GossipAddress } from "../../core/gossip/wire/member-messages.ts";
-import { listen } from "../base/listen.ts";
-import { sendDatagram } from "../base/send-datagram.ts";
+import { listen } from "../base/net/listen.ts";
+import { sendDatagram } from "../base/net/send-datagram.ts";
 import { open, openStream, readStreamLength, seal, sealStream, streamHeadBytes } from "./seal.ts";
 
 /** Docker's gossip port, which is not configurable. */

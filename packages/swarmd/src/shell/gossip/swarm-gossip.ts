@@ -9,11 +9,11 @@ import { parseHost } from "../../core/gossip/wire/host.ts";
 import { isEqual } from "../../core/lib/equal.ts";
 import { createPrng } from "../../core/lib/prng.ts";
 import type { Millis } from "../../core/lib/time.ts";
-import { keyRingOf } from "../../core/model/network-keys.ts";
-import { hostOfPeer } from "../base/address.ts";
+import { keyRingOf } from "../../core/model/networks/network-keys.ts";
 import type { Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import { messageOf } from "../base/message-of.ts";
+import { hostOfPeer } from "../base/net/address.ts";
 import { pause } from "../base/pause.ts";
 import { type GossipKeys, GossipSockets, gossipPort } from "./gossip-sockets.ts";
 

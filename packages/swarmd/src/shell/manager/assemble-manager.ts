@@ -7,7 +7,7 @@ import { ManagerCore, type ManagerObserver } from "../../core/manager/manager-co
 import type { ReadView } from "../../core/store/types.ts";
 import { readPastChanges } from "../../core/watch/past-changes.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
-import { readHostSubnets } from "../base/host-subnets.ts";
+import { readHostSubnets } from "../base/net/host-subnets.ts";
 import { engineSocketOf } from "../base/swarmd-flags.ts";
 import type { Trust } from "../grpc/client/client.ts";
 import { LeaderConnections } from "../grpc/forward/leader-route.ts";

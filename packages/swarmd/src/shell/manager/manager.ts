@@ -7,7 +7,7 @@ import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { Replica } from "../../core/replica/replica.ts";
 import type { Commit } from "../../core/store/types.ts";
 import type { ManagerFacts } from "../base/metrics/meter.ts";
-import { chooseOwnAddress } from "../base/own-address.ts";
+import { chooseOwnAddress } from "../base/net/own-address.ts";
 import type { TreeRepository } from "../base/tree-repository.ts";
 import { readCertificateFacts } from "../identity/node-identity.ts";
 import { lostLogError } from "../identity/state-dir/raft-state.ts";

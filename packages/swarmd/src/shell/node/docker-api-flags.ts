@@ -2,8 +2,8 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import type { Command } from "commander";
-import { parseHostPort } from "../base/address.ts";
 import { readBoundedFileSync } from "../base/bounded-file.ts";
+import { parseHostPort } from "../base/net/address.ts";
 import type { DockerApiAddress } from "../base/swarmd-flags.ts";
 import { findGroupId, invalid } from "./flag-sources.ts";
 

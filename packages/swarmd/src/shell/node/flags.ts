@@ -7,9 +7,9 @@ import { dnsZoneSyntax, parseDnsZone, parseGenericResources } from "@swarmkit/sp
 import { Command, CommanderError, Option } from "commander";
 import { parseRootDigest } from "../../core/ca/join-token.ts";
 import { parseUnlockKey } from "../../core/model/unlock-key.ts";
-import { type HostPort, isUnspecifiedHost } from "../base/address.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { LogLevel } from "../base/log.ts";
+import { type HostPort, isUnspecifiedHost } from "../base/net/address.ts";
 import type { ExecutorKind, SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
 import {

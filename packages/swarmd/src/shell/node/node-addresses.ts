@@ -2,8 +2,8 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
-import { hostOfPeer } from "../base/address.ts";
 import { SwarmdError } from "../base/errors.ts";
+import { hostOfPeer } from "../base/net/address.ts";
 
 type Interfaces = Readonly<
   Record<string, readonly Pick<NetworkInterfaceInfo, "address">[] | undefined>

@@ -1,8 +1,9 @@
 // The optional HTTP endpoints for metrics and debugging.
-import { HttpListener, type HttpListenerOptions } from "../base/http-listener.ts";
+
 import type { Logger } from "../base/log.ts";
 import { idleMeter, type Meter } from "../base/metrics/meter.ts";
 import type { Metrics, NodeFacts } from "../base/metrics/metrics.ts";
+import { HttpListener, type HttpListenerOptions } from "../base/net/http-listener.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 
 export class Observation {

@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
 import type { Prng } from "../../core/lib/prng.ts";
-import { isUnspecifiedHost, parseHostPort } from "../base/address.ts";
 import { atomicWrite, readFileIfAny } from "../base/atomic-file.ts";
 import { SwarmdError } from "../base/errors.ts";
+import { isUnspecifiedHost, parseHostPort } from "../base/net/address.ts";
 
 const stateFileMode = 0o600;
 /** Maximum number of managers to remember. SwarmKit recommends at most seven. */

@@ -3,10 +3,10 @@
 // socket to mean that the node is not a manager.
 import { chmodSync, lstatSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { listen } from "../base/listen.ts";
 import type { Logger } from "../base/log.ts";
 import { messageOf } from "../base/message-of.ts";
-import { isAlive } from "../base/unix-socket.ts";
+import { listen } from "../base/net/listen.ts";
+import { isAlive } from "../base/net/unix-socket.ts";
 
 export interface NodeStatus {
   /** `joining`: not a swarm member yet. `manager`: a manager, which may not be accepting commands yet. */

@@ -3,8 +3,8 @@
 import { readdir } from "node:fs/promises";
 import type { PluginDescription } from "@swarmkit/proto/types";
 import type { Millis } from "../../core/lib/time.ts";
-import { pluginTypes } from "../../core/model/network-plugins.ts";
-import { post } from "../base/http-request.ts";
+import { pluginTypes } from "../../core/model/networks/network-plugins.ts";
+import { post } from "../base/net/http-request.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import { specDirectories } from "./plugin-address.ts";
 import {

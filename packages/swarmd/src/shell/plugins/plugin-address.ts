@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
 import { readBoundedFile } from "../base/bounded-file.ts";
 import { toDiskError } from "../base/disk-error.ts";
-import type { PostOptions } from "../base/http-request.ts";
 import { messageOf } from "../base/message-of.ts";
+import type { PostOptions } from "../base/net/http-request.ts";
 
 /** The directories that the Docker Engine searches for spec files, in order. */
 export const specDirectories: readonly string[] = [

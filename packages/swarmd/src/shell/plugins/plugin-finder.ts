@@ -6,8 +6,8 @@ import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
 import type { Millis } from "../../core/lib/time.ts";
 import type { Clock } from "../base/clock.ts";
 import { isFileName } from "../base/file-name.ts";
-import { post } from "../base/http-request.ts";
 import { messageOf } from "../base/message-of.ts";
+import { post } from "../base/net/http-request.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import {
   findSpecAddress,

@@ -8,8 +8,8 @@ import { listMembers } from "@swarmkit/spec/pods";
 import type { DriverValue, SecretRequest } from "../../core/dispatcher/driver-secrets.ts";
 import type { Refusal } from "../../core/lib/outcome.ts";
 import type { Millis } from "../../core/lib/time.ts";
-import { post } from "../base/http-request.ts";
-import { toReasonLine } from "../base/refusal-reason.ts";
+import { post } from "../base/net/http-request.ts";
+import { toReasonLine } from "../base/net/refusal-reason.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import { type PluginFinder, pluginHeaders } from "./plugin-finder.ts";
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { SnapshotEnd, SnapshotInfo } from "@swarmkit/proto/types";
 import { CliError } from "../../../base/errors.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../../cli/print/inspect-output.ts";
-import { formatBackup } from "../../../format/backup.ts";
+import { formatBackup } from "../../../format/local-data/backup.ts";
 import type { NewFile } from "../../../local/new-file.ts";
 import type { CommandContext } from "../../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../../operations/command/define-command.ts";

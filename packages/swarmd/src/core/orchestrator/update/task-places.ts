@@ -4,7 +4,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { isNodeInvalid, takesTasks } from "@swarmkit/spec/fitness";
 import { isHeld, localVolumesOf } from "@swarmkit/spec/local-data";
-import { hostPorts } from "../../model/host-ports.ts";
+import { hostPorts } from "../../model/networks/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { NodeAllowance } from "../constraint-enforcer/node-allowance.ts";

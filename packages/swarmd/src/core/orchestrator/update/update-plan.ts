@@ -14,7 +14,7 @@ import {
   hasSafeUpdates,
 } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
-import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
+import { fixedAttachmentsOf } from "../../model/networks/fixed-addresses.ts";
 import { hasLeases } from "../../records/slot-leases.ts";
 import type { ReadView } from "../../store/types.ts";
 

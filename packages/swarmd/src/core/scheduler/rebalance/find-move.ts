@@ -5,7 +5,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isClusterMember } from "@swarmkit/spec/clusters";
 import type { Millis } from "../../lib/time.ts";
-import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
+import { fixedAttachmentsOf } from "../../model/networks/fixed-addresses.ts";
 import { listZones } from "../../model/spread-labels.ts";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";

@@ -1,5 +1,5 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import type { HttpListenerOptions } from "../http-listener.ts";
+import type { HttpListenerOptions } from "../net/http-listener.ts";
 import { version } from "../version.ts";
 import { Profiler } from "./profiles.ts";
 

@@ -3,8 +3,8 @@
 
 import { Session } from "node:inspector/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { HttpRefusal, type Page } from "../http-listener.ts";
 import { fieldOf } from "../json-fields.ts";
+import { HttpRefusal, type Page } from "../net/http-listener.ts";
 
 const secondsDefault = 30;
 const secondsMax = 300;

@@ -4,7 +4,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { type InspectedImage, isSameImage } from "../../../core/docker-api/image-copies.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
-import { shortIdLength } from "../../../core/model/task-dns-names.ts";
+import { shortIdLength } from "../../../core/model/networks/task-dns-names.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { Engines, NodeAnswer, NodeProblem } from "./engines.ts";
 

@@ -2,9 +2,9 @@
 import { Agent, type IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/lib/time.ts";
-import { post } from "../../base/http-request.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { toReasonLine } from "../../base/refusal-reason.ts";
+import { post } from "../../base/net/http-request.ts";
+import { toReasonLine } from "../../base/net/refusal-reason.ts";
 import { type PluginFinder, pluginHeaders } from "../../plugins/plugin-finder.ts";
 import type { Answer } from "./answer.ts";
 import { ApiProblem } from "./api-problem.ts";

@@ -1,5 +1,5 @@
 // Converts between a client's request and response and those of an engine.
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import type { Answer } from "./answer.ts";
 import type { ApiCall } from "./route.ts";

@@ -13,8 +13,8 @@ import {
 } from "node:http2";
 import { connect as connectPlain, type Socket } from "node:net";
 import { checkServerIdentity, connect as connectTls, type PeerCertificate } from "node:tls";
-import { splitHostPort } from "../../base/address.ts";
 import { systemClock } from "../../base/clock.ts";
+import { splitHostPort } from "../../base/net/address.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { clientContextOf } from "../../tls/client-context.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";

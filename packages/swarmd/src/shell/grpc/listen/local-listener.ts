@@ -9,7 +9,7 @@ import type { Server } from "@grpc/grpc-js";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Logger } from "../../base/log.ts";
-import { listenOnSocket } from "../../base/unix-socket.ts";
+import { listenOnSocket } from "../../base/net/unix-socket.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { exchangeWindowBytes, isUploadPath } from "../exchange-traffic.ts";
 import { createInjector, type Inject } from "../server/injector.ts";

@@ -17,7 +17,7 @@ import { closeSync, fstatSync, openSync } from "node:fs";
 import { createServer } from "node:net";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
-import { listen } from "../../base/listen.ts";
+import { listen } from "../../base/net/listen.ts";
 
 /** A child that a killed swarmd had just forked shares its lock until it executes its program. */
 const inheritedMsMax = 2000;

@@ -12,7 +12,7 @@ import {
 } from "@swarmkit/spec/local-data-operations";
 import { refuseWith } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 
 const answerBytesMax = 16 * 1024 * 1024;

@@ -9,13 +9,13 @@ import { findCluster } from "@swarmkit/spec/swarm-state";
 import { listRetiredRoots } from "../../../core/ca/retired-roots.ts";
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import type { ReadView } from "../../../core/store/types.ts";
+import { toText } from "../../base/bytes-to-text.ts";
 import {
   formatHostPort,
   type HostPort,
   isUnspecifiedHost,
   parseHostPort,
-} from "../../base/address.ts";
-import { toText } from "../../base/bytes-to-text.ts";
+} from "../../base/net/address.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
 export interface DiscoverySources {

@@ -14,8 +14,8 @@ import { type CertificateDetails, renewExpired } from "../../../core/ca/expired-
 import { signerStarting } from "../../../core/ca/refusals.ts";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { hostOfPeer } from "../../base/address.ts";
 import type { Logger } from "../../base/log.ts";
+import { hostOfPeer } from "../../base/net/address.ts";
 import { hashOf } from "../../identity/join/hash.ts";
 import { readCertificateDetails } from "../../identity/node-identity.ts";
 import { isIssuedUnder } from "../../tls/certificate-chain.ts";

@@ -10,13 +10,13 @@ import type { RaftId } from "@swarmkit/raft";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
+import type { Logger } from "../../base/log.ts";
 import {
   formatHostPort,
   hostOfPeer,
   isUnspecifiedHost,
   parseHostPort,
-} from "../../base/address.ts";
-import type { Logger } from "../../base/log.ts";
+} from "../../base/net/address.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import type { Trust } from "../../grpc/client/client.ts";

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { authenticate } from "../../../core/access/authenticate.ts";
 import { createPrng } from "../../../core/lib/prng.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { toBody } from "../../docker-api/http/proxy.ts";
 import { containerIds, foreign, hidden, TwoStacks } from "../../docker-api/testing/two-stacks.ts";

@@ -6,7 +6,7 @@ import type { EngineAction } from "../../../core/engine-exchange/engine-request.
 import { setNewest } from "../../../core/lib/keyed.ts";
 import type { UserPrincipal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
 

@@ -14,7 +14,7 @@ import {
 import { readCatalogOf, recoveredSuffix } from "../../../core/backups/other-swarms.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { Damage } from "./restic-damage.ts";
 import { removeStaleLocks } from "./restic-locks.ts";
 import { type ResticCall, ResticError, runRestic } from "./restic-process.ts";

@@ -3,7 +3,7 @@
 import { splitFrames } from "@swarmkit/proto/engine-frames";
 import type { Task } from "@swarmkit/proto/types";
 import { maskOutput } from "../../../core/control/mask-output.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import type { EngineReply } from "../api/engine-api.ts";
 import type { JobContext } from "./job-context.ts";
 import { Trailer } from "./trailer.ts";

@@ -11,7 +11,7 @@ import type { TaskVolume } from "../../../core/backups/task-volumes.ts";
 import { toTarget } from "../../../core/container/keep-volumes.ts";
 import { maskOutput } from "../../../core/control/mask-output.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import type { JobContext } from "./job-context.ts";
 
 const listBytesMax = 64 * 1024 * 1024;

@@ -2,7 +2,7 @@
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { urlToHttpOptions } from "node:url";
 import type { Millis } from "../../../core/lib/time.ts";
-import { post } from "../../base/http-request.ts";
+import { post } from "../../base/net/http-request.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 
 /** Timeout of one request to one CA, in milliseconds. */

@@ -4,7 +4,7 @@ import type { AcmeRecord } from "@swarmkit/spec/gateway";
 import type { OrderFailure } from "../../../core/gateway/explain-failure.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { parseObject } from "../../base/json-fields.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { type Environment, findProxy, sendRequest } from "./outbound-proxy.ts";
 
 const requestTimeoutMs: Millis = 30_000;

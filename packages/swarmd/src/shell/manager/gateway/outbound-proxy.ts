@@ -8,7 +8,7 @@ import { request as requestHttps } from "node:https";
 import { BlockList, isIP, type Socket } from "node:net";
 import { unescape as decodePercent } from "node:querystring";
 import { wireTexts } from "@swarmkit/spec/text";
-import { exchange } from "../../base/http-request.ts";
+import { exchange } from "../../base/net/http-request.ts";
 import { getSystemContext } from "../../tls/system-roots.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;

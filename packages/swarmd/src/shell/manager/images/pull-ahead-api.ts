@@ -20,7 +20,7 @@ import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { runInSlices } from "../../base/take-turn.ts";
 import type { ControlApi } from "../api/control-api.ts";
 import { JobRunner } from "../leader/job-runner.ts";

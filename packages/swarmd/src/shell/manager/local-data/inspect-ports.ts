@@ -10,8 +10,8 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { reportVolume } from "../../../core/local-data/volume-request.ts";
 import { hostOf, proxiesEngine } from "../../../core/model/engine-support.ts";
 import type { Clock } from "../../base/clock.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { waitAtMost } from "../../base/pause.ts";
-import { readBody } from "../../base/read-body.ts";
 import { type CallNode, NodeVolumes } from "./node-volumes.ts";
 
 const answerMsMax: Millis = 3000;

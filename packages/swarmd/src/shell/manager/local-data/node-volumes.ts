@@ -14,7 +14,7 @@ import type {
 } from "../../../core/local-data/volume-request.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import type { EngineCall, EngineReply } from "../api/engine-api.ts";
 
 export type CallNode = (

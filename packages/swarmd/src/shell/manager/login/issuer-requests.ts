@@ -7,8 +7,8 @@ import { formatFinding } from "@swarmkit/spec/text";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { type Claims, textOf } from "../../../core/users/claims.ts";
 import type { IssuerFailure } from "../../../core/users/issuer-check.ts";
-import { describeFailure } from "../../base/http-request.ts";
-import { readBody } from "../../base/read-body.ts";
+import { describeFailure } from "../../base/net/http-request.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { type Environment, findProxy, sendRequest } from "../gateway/outbound-proxy.ts";
 
 export interface IssuerRoute {

@@ -1,9 +1,9 @@
 // Searches what cosign has stored beside an image for a valid signature by each key. An entry that cannot be read never
 // hides another one, and hints from the registry only change the order of the search.
 import { setImmediate } from "node:timers/promises";
-import { describeFailure } from "../../base/http-request.ts";
 import { isSignedBy, type VerifiedSignature } from "../../base/image-signature.ts";
 import { parseObject } from "../../base/json-fields.ts";
+import { describeFailure } from "../../base/net/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { manifestTypes } from "./manifest.ts";
 import { type RepositoryReader, StatusError } from "./repository-reader.ts";

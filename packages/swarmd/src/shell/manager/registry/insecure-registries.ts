@@ -3,8 +3,8 @@ import { lookup } from "node:dns/promises";
 import { BlockList, isIPv6 } from "node:net";
 import { join } from "node:path";
 import { readBoundedFile } from "../../base/bounded-file.ts";
-import { httpGet } from "../../base/http-request.ts";
 import { fieldOf, parseObject } from "../../base/json-fields.ts";
+import { httpGet } from "../../base/net/http-request.ts";
 
 /** An unresponsive engine must not use up the timeout of a lookup. */
 const engineTimeoutMs = 2000;

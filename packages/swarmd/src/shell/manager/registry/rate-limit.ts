@@ -1,5 +1,5 @@
 // Status 429 from a registry or its token server.
-import type { HttpAnswer } from "../../base/http-request.ts";
+import type { HttpAnswer } from "../../base/net/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
 export class RateLimitError extends RefusalError {

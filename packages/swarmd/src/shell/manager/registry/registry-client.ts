@@ -5,7 +5,7 @@ import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
 import { isDigest, type RegistryCredentials } from "@swarmkit/spec/images";
 import { setNewest } from "../../../core/lib/keyed.ts";
-import { describeFailure, type HttpAnswer } from "../../base/http-request.ts";
+import { describeFailure, type HttpAnswer } from "../../base/net/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { findSignatures, type SignatureSearchResult } from "./find-signatures.ts";
 import type { EngineSettings } from "./insecure-registries.ts";

@@ -4,7 +4,7 @@ import { Agent as PlainAgent } from "node:http";
 import { Agent as SecureAgent } from "node:https";
 import { join } from "node:path";
 import { defaultRegistry } from "@swarmkit/spec";
-import { type HttpAnswer, type HttpRequest, httpGet } from "../../base/http-request.ts";
+import { type HttpAnswer, type HttpRequest, httpGet } from "../../base/net/http-request.ts";
 import {
   type EngineSettings,
   isInsecureHost,

@@ -1,8 +1,8 @@
 // Answers a registry's authentication challenge, and decides where credentials may be sent.
 
 import type { RegistryCredentials } from "@swarmkit/spec/images";
-import type { HttpAnswer } from "../../base/http-request.ts";
 import { parseObject, textOf } from "../../base/json-fields.ts";
+import type { HttpAnswer } from "../../base/net/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { readRetryAfterMs } from "./rate-limit.ts";
 import type { RegistryConnection } from "./registry-connections.ts";

@@ -1,8 +1,8 @@
 // Reads manifests and blobs from one repository, following redirects and authentication challenges.
 
 import type { RegistryCredentials } from "@swarmkit/spec/images";
-import type { HttpAnswer } from "../../base/http-request.ts";
 import { textOf } from "../../base/json-fields.ts";
+import type { HttpAnswer } from "../../base/net/http-request.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { readRetryAfterMs } from "./rate-limit.ts";
 import type { RegistryConnection } from "./registry-connections.ts";

@@ -1,6 +1,6 @@
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Logger } from "../../base/log.ts";
-import { chooseOwnAddress } from "../../base/own-address.ts";
+import { chooseOwnAddress } from "../../base/net/own-address.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
 import type { StatePaths } from "../../identity/state-dir/state-paths.ts";
 import { refuseHalfRestore } from "./restore-record.ts";

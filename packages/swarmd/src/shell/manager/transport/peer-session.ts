@@ -2,8 +2,8 @@
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import { checkServerIdentity, connect as connectTls, type TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/lib/time.ts";
-import { parseHostPort } from "../../base/address.ts";
 import type { Clock } from "../../base/clock.ts";
+import { parseHostPort } from "../../base/net/address.ts";
 import { clientContextOf } from "../../tls/client-context.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";

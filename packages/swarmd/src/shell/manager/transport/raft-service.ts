@@ -11,8 +11,8 @@ import type {
 } from "@swarmkit/proto/types";
 import type { Message, RaftId } from "@swarmkit/raft";
 import type { Caller } from "../../../core/ca/authorize.ts";
-import { hostOfPeer } from "../../base/address.ts";
 import type { Logger } from "../../base/log.ts";
+import { hostOfPeer } from "../../base/net/address.ts";
 import { stalledText } from "../../grpc/forward/no-leader.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { CallContext, Gate } from "../../grpc/server/call-context.ts";

@@ -6,7 +6,7 @@ import { acceptReport, describeFailure, failedReport } from "../../../core/usage
 import { usagePathPrefix } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import type { CallNode } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
 

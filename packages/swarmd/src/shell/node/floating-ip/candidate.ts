@@ -15,7 +15,7 @@ import {
 import { systemClock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { listOwnLinks } from "../../base/own-address.ts";
+import { listOwnLinks } from "../../base/net/own-address.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
 import { isLastStop } from "../stop-reason.ts";

@@ -12,8 +12,8 @@ import {
 import { isEqual } from "../../../core/lib/equal.ts";
 import { atomicWrite } from "../../base/atomic-file.ts";
 import { type Clock, systemClock } from "../../base/clock.ts";
-import type { HttpListener, Page } from "../../base/http-listener.ts";
 import { messageOf } from "../../base/message-of.ts";
+import type { HttpListener, Page } from "../../base/net/http-listener.ts";
 import { pause } from "../../base/pause.ts";
 import type { ProbePace } from "../../worker/agent/probe-pace.ts";
 import type { Candidate, CandidateOptions } from "./candidate.ts";
@@ -81,7 +81,7 @@ export class ClientEntry {
     this.#isSaved = saved !== undefined;
     if (this.#isSaved) await this.#wake();
     if (flags.listenHealth === undefined) return;
-    const { HttpListener, HttpRefusal } = await import("../../base/http-listener.ts");
+    const { HttpListener, HttpRefusal } = await import("../../base/net/http-listener.ts");
     const ready = (): Page => {
       const reason = this.#judge()?.reason ?? "swarmd is starting";
       if (reason !== "") throw new HttpRefusal(503, reason);

@@ -2,8 +2,8 @@ import { createSocket } from "node:dgram";
 import { networkInterfaces } from "node:os";
 import type { Link } from "../../../core/floating-ip/election.ts";
 import { systemClock } from "../../base/clock.ts";
+import { sendDatagram } from "../../base/net/send-datagram.ts";
 import { pause } from "../../base/pause.ts";
-import { sendDatagram } from "../../base/send-datagram.ts";
 import { changeLinks, readKernel } from "../../worker/network/kernel-tools.ts";
 
 /** The waits for an ARP reply. The last one outlasts the kernel's second request. */

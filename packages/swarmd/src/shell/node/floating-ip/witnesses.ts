@@ -5,8 +5,8 @@ import type { FloatingIpHeartbeat } from "@swarmkit/proto/types";
 import type { VrrpInstance } from "../../../core/floating-ip/keepalived-config.ts";
 import { heartbeatPort } from "../../../core/floating-ip/peer-claims.ts";
 import { type RouterState, RouterWatch } from "../../../core/floating-ip/router-watch.ts";
-import { findRouter, readRoutes } from "../../base/host-subnets.ts";
-import { sendDatagram } from "../../base/send-datagram.ts";
+import { findRouter, readRoutes } from "../../base/net/host-subnets.ts";
+import { sendDatagram } from "../../base/net/send-datagram.ts";
 
 const codec = getCodec("FloatingIpHeartbeat");
 /** traceroute's port. Node.js has no ICMP sockets, but learns of the router's refusal. */

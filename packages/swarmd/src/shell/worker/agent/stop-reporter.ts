@@ -6,7 +6,7 @@ import { writesLocalData } from "@swarmkit/spec/local-data-operations";
 import { drainMsMax, lingerMs } from "../../../core/agent/task-machine.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { overlayNetworkIds } from "../../../core/model/overlay-networks.ts";
+import { overlayNetworkIds } from "../../../core/model/networks/overlay-networks.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";

@@ -12,7 +12,7 @@ import type { Server } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Millis } from "../../../core/lib/time.ts";
-import { listenPrivately } from "../../base/unix-socket.ts";
+import { listenPrivately } from "../../base/net/unix-socket.ts";
 
 /** `O_PATH`, which Node does not export: the only way to open a socket file. */
 const pathOnly = 0o10000000;

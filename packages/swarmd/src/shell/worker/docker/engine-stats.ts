@@ -7,7 +7,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { workingSet } from "../../../core/usage/kernel-files.ts";
 import { sumPairs, type UsageCounters } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
-import { readBody } from "../../base/read-body.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import type { TaskReadings } from "../executor/port.ts";
 

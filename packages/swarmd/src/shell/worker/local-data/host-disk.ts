@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { atomicWrite, readFileIfAny, syncDirectory } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import { keepsMarkers, seesHostPaths } from "../executor/volume-engine.ts";
-import { findListeners } from "../network/port-users.ts";
+import { findListeners } from "../network/mesh/port-users.ts";
 import type { Disk } from "./disk.ts";
 import { finder } from "./find.ts";
 import { copier } from "./rsync.ts";

@@ -16,8 +16,8 @@ import {
 } from "../../../core/log-search/sources.ts";
 import type { Clock } from "../../base/clock.ts";
 import { fieldOf } from "../../base/json-fields.ts";
+import { readBody } from "../../base/net/read-body.ts";
 import { orAborted } from "../../base/or-aborted.ts";
-import { readBody } from "../../base/read-body.ts";
 import { encodeFrame } from "../../log-search/frames.ts";
 import { formatSeconds, type LogRecords, toRecords } from "../../log-search/records.ts";
 import { gapResponse, searchLog } from "../../log-search/search-log.ts";

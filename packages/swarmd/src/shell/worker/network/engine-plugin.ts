@@ -11,9 +11,9 @@ import {
   request as sendRequest,
 } from "node:http";
 import { dirname } from "node:path";
-import { listen } from "../../base/listen.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { readBody } from "../../base/read-body.ts";
+import { listen } from "../../base/net/listen.ts";
+import { readBody } from "../../base/net/read-body.ts";
 
 /** The driver's name in the engine, and the name of its socket. */
 export const driverName = "swarmkit";

@@ -12,15 +12,15 @@ import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import { DriftCheck } from "./drift-check.ts";
-import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
+import type { EncryptionPlans, HostEncryption } from "./encryption/host-encryption.ts";
 import { HostRules, type HostRulesOptions } from "./host-rules.ts";
 import { KernelChecksum } from "./kernel-checksum.ts";
 import { changeLinks, changeRules } from "./kernel-tools.ts";
-import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
+import { MeshKernel, removeMesh } from "./mesh/mesh-kernel.ts";
+import type { PublishedPorts } from "./mesh/published-ports.ts";
 import { listDetached, listOurs, readLinkMtu, removeUnusedNamespaces } from "./namespaces.ts";
 import { removePlaintextTunnels } from "./network-interfaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
-import type { PublishedPorts } from "./published-ports.ts";
 import { SenderFilter } from "./sender-filter.ts";
 
 /** The interval between checks for external changes, such as a firewall reload or a manual cleanup. */

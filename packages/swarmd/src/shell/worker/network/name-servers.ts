@@ -4,14 +4,14 @@ import { bare } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { sendDatagram } from "../../base/send-datagram.ts";
+import { sendDatagram } from "../../base/net/send-datagram.ts";
 import { isResponse } from "../../dns/dns-message.ts";
 import { serveConnections } from "../../dns/serve-connections.ts";
 import { killOrphans } from "./dns/orphans.ts";
 import type { DnsClient } from "./dns/responder.ts";
 import { KernelError, namespacePath } from "./kernel-tools.ts";
 import { bindInside, listenInside } from "./namespace-sockets.ts";
-import { PathQueries } from "./path-queries.ts";
+import { PathQueries } from "./paths/path-queries.ts";
 
 const dnsPort = 53;
 

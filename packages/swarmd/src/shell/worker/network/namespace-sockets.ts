@@ -1,8 +1,8 @@
 // Opens sockets in other network namespaces, each of which is given by its path.
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { BoundSocket, createServer, isIPv6, type Server, Socket } from "node:net";
-import { listen } from "../../base/listen.ts";
 import { openInNamespace } from "../../base/native/bindings.ts";
+import { listen } from "../../base/net/listen.ts";
 
 /** Linux grants no more than twice `net.core.rmem_max`. */
 const receiveBufferBytes = 1024 * 1024;

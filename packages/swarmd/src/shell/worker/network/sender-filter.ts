@@ -21,7 +21,7 @@ import {
 import { originOf } from "../../base/beat.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { sendDatagram } from "../../base/send-datagram.ts";
+import { sendDatagram } from "../../base/net/send-datagram.ts";
 import { changeRules, hasTable } from "./kernel-tools.ts";
 import { hasNetworks } from "./namespaces.ts";
 import { usableSource } from "./network-interfaces.ts";

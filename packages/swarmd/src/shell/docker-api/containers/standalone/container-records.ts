@@ -7,7 +7,7 @@ import type { Node, Resource } from "@swarmkit/proto/types";
 import { type ContainerFields, containerRecords, escapeKey } from "@swarmkit/spec/records";
 import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
-import { shortIdLength } from "../../../../core/model/task-dns-names.ts";
+import { shortIdLength } from "../../../../core/model/networks/task-dns-names.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
 import type { Engines } from "../engines.ts";

@@ -21,7 +21,7 @@ import {
 } from "../../../../core/docker-api/host-dependencies.ts";
 import type { FieldVersion } from "../../../../core/docker-api/read-fields.ts";
 import { measureNodes } from "../../../../core/docker-api/store-usage.ts";
-import { diagnoseConfigFrom } from "../../../../core/model/network-plugins.ts";
+import { diagnoseConfigFrom } from "../../../../core/model/networks/network-plugins.ts";
 import { take, toProblem } from "../../http/api-problem.ts";
 import { type Engines, NodeProblem } from "../engines.ts";
 import { type EngineContainer, findContainer } from "../find-container.ts";

@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { blobsOf, type Manifest, manifestMediaType } from "@swarmkit/spec/images";
-import { listen } from "../../../base/listen.ts";
+import { listen } from "../../../base/net/listen.ts";
 
 export interface ServedImage {
   readonly digest: string;

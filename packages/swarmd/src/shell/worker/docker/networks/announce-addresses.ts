@@ -4,7 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { hasLanDriver } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../../core/lib/time.ts";
-import { isFixed } from "../../../../core/model/fixed-addresses.ts";
+import { isFixed } from "../../../../core/model/networks/fixed-addresses.ts";
 import type { Clock } from "../../../base/clock.ts";
 import type { Logger } from "../../../base/log.ts";
 import { messageOf } from "../../../base/message-of.ts";

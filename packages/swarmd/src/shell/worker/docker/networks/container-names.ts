@@ -1,6 +1,6 @@
 // Container information that DNS needs from the engine.
 import type { ContainerInspectInfo } from "dockerode";
-import { shortIdLength } from "../../../../core/model/task-dns-names.ts";
+import { shortIdLength } from "../../../../core/model/networks/task-dns-names.ts";
 import type { Engine } from "../engine.ts";
 
 /** The paths of the running containers' network namespaces. */

@@ -11,7 +11,7 @@ import { isLanNetwork } from "@swarmkit/spec/addresses";
 import { composeLabels } from "@swarmkit/spec/local-data-operations";
 import { usesNetworkPlugin } from "@swarmkit/spec/placement";
 import type { ContainerInfo, ContainerInspectInfo, NetworkInspectInfo } from "dockerode";
-import { isWithheld } from "../../../../core/model/kept-addresses.ts";
+import { isWithheld } from "../../../../core/model/networks/kept-addresses.ts";
 import { isPluginNamed } from "../../../../core/model/plugin-name.ts";
 import { inTurn } from "../../../base/host-turn.ts";
 import { orAborted } from "../../../base/or-aborted.ts";

@@ -5,8 +5,8 @@ import type { RemoteInfo, Socket } from "node:dgram";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { engineResolverPort } from "../../../../core/network/dns-redirect-rules.ts";
 import type { Clock } from "../../../base/clock.ts";
+import { sendDatagram } from "../../../base/net/send-datagram.ts";
 import { Semaphore } from "../../../base/semaphore.ts";
-import { sendDatagram } from "../../../base/send-datagram.ts";
 import {
   isFailure,
   isTruncated,

@@ -11,7 +11,7 @@ import {
   writeAnswer,
   writeError,
 } from "../../../dns/dns-message.ts";
-import { pathName } from "../path-queries.ts";
+import { pathName } from "../paths/path-queries.ts";
 import type { ContainerRedirects } from "./container-redirects.ts";
 import type { EngineResolvers } from "./engine-resolvers.ts";
 import { askHostResolvers } from "./host-resolvers.ts";

@@ -12,7 +12,7 @@ import {
 } from "../../../../core/network/dns-standby-rules.ts";
 import { Names } from "../../../../core/network/names.ts";
 import type { Clock } from "../../../base/clock.ts";
-import { sendDatagram } from "../../../base/send-datagram.ts";
+import { sendDatagram } from "../../../base/net/send-datagram.ts";
 import { readQuery, writeAnswer } from "../../../dns/dns-message.ts";
 import { changeRules, namespacePath } from "../kernel-tools.ts";
 import type { ServedNetwork } from "../name-servers.ts";

@@ -3,7 +3,7 @@
 import { createServer } from "node:http";
 import { responderPort } from "@swarmkit/spec/gateway";
 import { challengePath } from "../../../../core/gateway/proxy-config.ts";
-import { trackConnections } from "../../../base/listen.ts";
+import { trackConnections } from "../../../base/net/listen.ts";
 import { namespacePath } from "../kernel-tools.ts";
 import { listenInside } from "../namespace-sockets.ts";
 

@@ -1,11 +1,11 @@
 // The child process of `FakeHost`. Import only its types.
 import type { Clock } from "../../../base/clock.ts";
 import { silentLogger as log } from "../../../base/log.ts";
-import { HostEncryption } from "../host-encryption.ts";
+import { HostEncryption } from "../encryption/host-encryption.ts";
 import { KernelNetworks, type WantedNetworks } from "../kernel-networks.ts";
 import { changeSettings } from "../kernel-settings.ts";
+import { PublishedPorts } from "../mesh/published-ports.ts";
 import { ProblemReports } from "../problem-reports.ts";
-import { PublishedPorts } from "../published-ports.ts";
 import { pollIntervalMs } from "../watch-rules.ts";
 import * as fake from "./fake-settings.ts";
 
