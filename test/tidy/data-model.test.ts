@@ -21,12 +21,12 @@ const definitions = [
 ];
 
 const model = [
-  "spec/local-data/directory-locator.ts",
-  "spec/local-data/node-data.ts",
-  "spec/local-data/slot-locator.ts",
-  "spec/local-data/stack-data.ts",
-  "spec/local-data/volume-index.ts",
-  "spec/local-data/volume-locator.ts",
+  "spec/local-data/read-model/directory-locator.ts",
+  "spec/local-data/read-model/node-data.ts",
+  "spec/local-data/read-model/slot-locator.ts",
+  "spec/local-data/read-model/stack-data.ts",
+  "spec/local-data/read-model/volume-index.ts",
+  "spec/local-data/read-model/volume-locator.ts",
 ];
 
 /** These write the records, or put a deployment's home into a dry run. */
@@ -37,9 +37,9 @@ const writers = [
   "spec/local-data/rival-directories.ts",
   "swarmctl/stack/home/home-records.ts",
   "swarmctl/stack/home/place-stack.ts",
-  "swarmd/core/backups/rival-directories.ts",
-  "swarmd/core/backups/saved-objects.ts",
-  "swarmd/core/backups/successors.ts",
+  "swarmd/core/backups/restores/rival-directories.ts",
+  "swarmd/core/backups/restores/saved-objects.ts",
+  "swarmd/core/backups/restores/successors.ts",
   "swarmd/core/local-data/copy-reports.ts",
   "swarmd/core/local-data/departures.ts",
   "swarmd/core/local-data/forgotten-copies.ts",
@@ -78,7 +78,7 @@ test("only the model and the writers use the records that say where data is", ()
 test("only the model tells a path from a volume by its name", () => {
   const subsystem = /\/(admission|adopt|backups?|local-data|records|scheduler|volume)\/|take-over/;
   expect(findFiles(/\bisPath\b|startsWith\("\/"\)/, subsystem)).toEqual([
-    "spec/local-data/data.ts",
+    "spec/local-data/read-model/data.ts",
     "spec/local-data/directories.ts",
   ]);
 });

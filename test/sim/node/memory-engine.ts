@@ -1,6 +1,6 @@
 // An engine's volumes and containers in memory, with Docker's layout on the disk.
 import { dirname } from "node:path";
-import type { ListedContainer } from "../../../packages/spec/src/local-data/writers.ts";
+import type { ListedContainer } from "../../../packages/spec/src/local-data/read-model/writers.ts";
 import type {
   EngineVolume,
   VolumeEngine,

@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import { readRequestName } from "../../../packages/spec/src/local-data/directories.ts";
 import { repeatableActivationFeature } from "../../../packages/spec/src/local-data/index.ts";
-import type { ListedContainer } from "../../../packages/spec/src/local-data/writers.ts";
+import type { ListedContainer } from "../../../packages/spec/src/local-data/read-model/writers.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 import { featureLabel } from "../../../packages/spec/src/policies/node-features.ts";
 import { type CopyMarker, toMarker } from "../../../packages/spec/src/records/index.ts";

@@ -1,8 +1,8 @@
 // Rebuilds a simulated swarm from its own state, as a recovery from the kit does.
 import { getCodec, type StoreSnapshot } from "../../../packages/proto/src/index.ts";
 import { toCopyKey } from "../../../packages/spec/src/backups/index.ts";
-import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
-import { listPendingData } from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
+import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/restores/recovery.ts";
+import { listPendingData } from "../../../packages/swarmd/src/core/backups/restores/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
 import type { ReplicaWorld } from "./replica-world.ts";

@@ -1,7 +1,7 @@
 // Sequences about backups and old copies that the generator has found, reduced to their essential steps.
 import { expect, test } from "vitest";
+import { currentOn } from "../../../packages/spec/src/local-data/read-model/volume-index.ts";
 import { isHeld } from "../../../packages/spec/src/local-data/task-moves.ts";
-import { currentOn } from "../../../packages/spec/src/local-data/volume-index.ts";
 import { Scenario } from "./scenario.ts";
 import { runSequence } from "./sequences.ts";
 

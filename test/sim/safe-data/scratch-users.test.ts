@@ -1,6 +1,6 @@
 // A service for which some data is scratch space may leave its node. The data stays, with the services that need it.
 import { expect, test } from "vitest";
-import { listDirectories } from "../../../packages/spec/src/local-data/directory-locator.ts";
+import { listDirectories } from "../../../packages/spec/src/local-data/read-model/directory-locator.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";
 import { runSequence } from "./sequences.ts";
 

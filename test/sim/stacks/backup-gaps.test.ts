@@ -1,6 +1,6 @@
 // No backup silently lacks a mount, and the advice of a refused restore leads to the data.
 import { expect, test } from "vitest";
-import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
 import { Share } from "../node/memory-files.ts";
 import { DatabaseHosts } from "./database-hosts.ts";
 

@@ -8,7 +8,7 @@ import {
   swarmKey,
 } from "../../../packages/spec/src/backups/index.ts";
 import { enableBackups } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
-import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
 import {
   changeRecord,
   findRecord,

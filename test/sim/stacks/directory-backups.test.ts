@@ -8,8 +8,8 @@ import {
 } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
 import { forkLineage } from "../../../packages/swarmd/src/core/backups/lineage.ts";
 import { RepositoryPlanner } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
-import { planRestore } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
-import { listGuardedPaths } from "../../../packages/swarmd/src/core/backups/shared-restore.ts";
+import { planRestore } from "../../../packages/swarmd/src/core/backups/restores/restore-plan.ts";
+import { listGuardedPaths } from "../../../packages/swarmd/src/core/backups/restores/shared-restore.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { Hosts } from "./directory-hosts.ts";
 

@@ -7,7 +7,7 @@ import { directoryRecords } from "../../../packages/spec/src/local-data/director
 import { backupMethodPolicy } from "../../../packages/spec/src/policies/backup-policies.ts";
 import { blankMarker } from "../../../packages/spec/src/records/volume-copies.ts";
 import { putKit } from "../../../packages/swarmd/src/core/backups/repository.ts";
-import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
 import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
 import { changeDirectories } from "../../../packages/swarmd/src/core/records/directories.ts";
 import { findRecord, listRecords } from "../../../packages/swarmd/src/core/records/records.ts";

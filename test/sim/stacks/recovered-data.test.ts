@@ -7,18 +7,18 @@ import {
   restoreRecords,
   toCopyKey,
 } from "../../../packages/spec/src/backups/index.ts";
-import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
+import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/restores/recovery.ts";
 import {
   holdContested,
   listUnheldPaths,
-} from "../../../packages/swarmd/src/core/backups/rival-directories.ts";
-import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
+} from "../../../packages/swarmd/src/core/backups/restores/rival-directories.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backups/restores/successors.ts";
 import {
   describeReplacement,
   findReplacedDirectory,
   listPendingData,
   listUnknownFiles,
-} from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
+} from "../../../packages/swarmd/src/core/backups/restores/survivor-risks.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { inspectPaths } from "../../../packages/swarmd/src/shell/manager/local-data/request-reports.ts";

@@ -11,9 +11,9 @@ import {
   findStatus,
   requestBackup,
 } from "../../../packages/swarmd/src/core/backups/backup-status.ts";
-import { planLoad } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
-import { cancelRestore } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
-import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
+import { planLoad } from "../../../packages/swarmd/src/core/backups/restores/restore-plan.ts";
+import { cancelRestore } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backups/restores/successors.ts";
 import { planVerification } from "../../../packages/swarmd/src/core/backups/verify-loader.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {

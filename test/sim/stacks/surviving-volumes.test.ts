@@ -3,12 +3,12 @@
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
 import { currentKey, lineageRecords, toCopyKey } from "../../../packages/spec/src/backups/index.ts";
-import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
+import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/restores/recovery.ts";
 import {
   listPendingData,
   listUnknownFiles,
   type PendingData,
-} from "../../../packages/swarmd/src/core/backups/survivor-risks.ts";
+} from "../../../packages/swarmd/src/core/backups/restores/survivor-risks.ts";
 import { changeRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { recover } from "../safe-data/recovery.ts";
 import { AnonymousWorld } from "../volumes/anonymous-world.ts";

@@ -1,6 +1,6 @@
 // A recovery on several hosts keeps the copies that the user has chosen to keep.
 import { expect, test } from "vitest";
-import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
 import { Share } from "../node/memory-files.ts";
 import { BackupHosts, backupLabels } from "./backup-hosts.ts";
 import { server } from "./directory-hosts.ts";

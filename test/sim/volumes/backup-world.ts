@@ -10,7 +10,7 @@ import type {
   RepositoryJob,
   RestoreJob,
 } from "../../../packages/swarmd/src/core/backups/repository-planner.ts";
-import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restore-requests.ts";
+import { listAllVolumes } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {
   findRecord,

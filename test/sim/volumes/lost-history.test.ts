@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { currentKey, recoveryRecords } from "../../../packages/spec/src/backups/index.ts";
-import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backups/restores/successors.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { changeRecord, findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { prepareSnapshot } from "../../../packages/swarmd/src/core/restore/record-fates.ts";

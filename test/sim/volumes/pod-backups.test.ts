@@ -6,10 +6,10 @@ import { newRestore, restoreRecords } from "../../../packages/spec/src/backups/i
 import { convertText } from "../../../packages/spec/src/compose/testing/convert-text.ts";
 import { toSwarmState } from "../../../packages/spec/src/swarm-state.ts";
 import { planBackup } from "../../../packages/swarmd/src/core/backups/backup-plan.ts";
-import { selectLoaded } from "../../../packages/swarmd/src/core/backups/restore-dumps.ts";
-import { describeReplacement } from "../../../packages/swarmd/src/core/backups/restore-notes.ts";
-import { planRestore } from "../../../packages/swarmd/src/core/backups/restore-plan.ts";
-import { toStep } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
+import { selectLoaded } from "../../../packages/swarmd/src/core/backups/restores/restore-dumps.ts";
+import { describeReplacement } from "../../../packages/swarmd/src/core/backups/restores/restore-notes.ts";
+import { planRestore } from "../../../packages/swarmd/src/core/backups/restores/restore-plan.ts";
+import { toStep } from "../../../packages/swarmd/src/core/backups/restores/restore-steps.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { toLoaderSpec } from "../../../packages/swarmd/src/core/records/run-spec.ts";

@@ -10,9 +10,9 @@ import {
   restoreRecords,
   statusRecords,
 } from "../../../packages/spec/src/backups/index.ts";
-import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/recovery.ts";
-import { finishRestore } from "../../../packages/swarmd/src/core/backups/restore-steps.ts";
-import { succeedNodes } from "../../../packages/swarmd/src/core/backups/successors.ts";
+import { resumeRecovery } from "../../../packages/swarmd/src/core/backups/restores/recovery.ts";
+import { finishRestore } from "../../../packages/swarmd/src/core/backups/restores/restore-steps.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backups/restores/successors.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {
   changeRecord,

@@ -1,7 +1,7 @@
 // A replica that reads a host path to which no service writes runs on any node that has files there.
 
 import { expect, test } from "vitest";
-import { listDirectories } from "../../../packages/spec/src/local-data/directory-locator.ts";
+import { listDirectories } from "../../../packages/spec/src/local-data/read-model/directory-locator.ts";
 import { AnonymousWorld } from "./anonymous-world.ts";
 
 const path = "/srv/conf";

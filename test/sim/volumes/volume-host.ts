@@ -1,6 +1,6 @@
 // A host of the volume sequences: a simulated node, whose tasks write to all of their mounts and tell the oracles.
 import type { Task, TaskState } from "../../../packages/proto/gen/types.ts";
-import type { ListedContainer } from "../../../packages/spec/src/local-data/writers.ts";
+import type { ListedContainer } from "../../../packages/spec/src/local-data/read-model/writers.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 import type { Files, Share } from "../node/memory-files.ts";

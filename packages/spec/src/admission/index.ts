@@ -1,6 +1,14 @@
 // The rules that judge a change, and how their findings reach a client.
 export { formatFinding } from "../text/wire-texts.ts";
-export { listNewPaths, type NewPath } from "./distant-data.ts";
+export { listNewPaths, type NewPath } from "./data/distant-data.ts";
+export { findHandovers } from "./data/handovers.ts";
+export { adviseProtection, unmarkAdvice } from "./data/lost-anonymous.ts";
+export { targetOf } from "./data/mounted-data.ts";
+export { listNewPorts, type NewPort } from "./data/new-ports.ts";
+export { findOwnFileRisks, listOwnData } from "./data/own-files.ts";
+export { describeAnonymousLoss, namePlannedTasks } from "./data/task-rules.ts";
+export { listUnusedData, type UnusedData } from "./data/unused-data.ts";
+export { isUnprotected, unprotectedRisk } from "./data/volume-rules.ts";
 export {
   admissionFeature,
   readFindings,
@@ -9,11 +17,6 @@ export {
   withFindings,
   withIntent,
 } from "./extension-fields.ts";
-export { findHandovers } from "./handovers.ts";
-export { adviseProtection, unmarkAdvice } from "./lost-anonymous.ts";
-export { targetOf } from "./mounted-data.ts";
-export { listNewPorts, type NewPort } from "./new-ports.ts";
-export { findOwnFileRisks, listOwnData } from "./own-files.ts";
 export {
   type AdmissionFacts,
   type AdmittedChange,
@@ -36,6 +39,3 @@ export { listMovedRoutes } from "./route-ports.ts";
 export { findDownProxies } from "./route-rules.ts";
 export { admissionRules } from "./rule-table.ts";
 export { checkLeaderNeeds, checkServiceSettings } from "./setting-rules.ts";
-export { describeAnonymousLoss, namePlannedTasks } from "./task-rules.ts";
-export { listUnusedData, type UnusedData } from "./unused-data.ts";
-export { isUnprotected, unprotectedRisk } from "./volume-rules.ts";

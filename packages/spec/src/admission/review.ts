@@ -5,7 +5,7 @@ import type { SpecRefusal } from "../checks/refusal.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { toActionField } from "../text/action.ts";
 import { nodeName } from "../text/names.ts";
-import { findOtherStacks } from "./added-writers.ts";
+import { findOtherStacks } from "./data/added-writers.ts";
 import { type AdmissionFacts, type AdmittedChange, type Objection, Proposal } from "./proposal.ts";
 import { adviseConsent } from "./risks.ts";
 import { admissionRules, type RuleInputs } from "./rule-table.ts";

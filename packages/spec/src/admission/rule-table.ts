@@ -2,29 +2,37 @@
 
 import type { NetworkSpec, Node, Service, UserGrant } from "@swarmkit/proto/types";
 import {
-  findDroppedBackups,
-  findUnfinishedRestore,
-  findUnsavedVolumes,
-  findUnusableBackups,
-} from "./backup-rules.ts";
-import { compareData, findStagedWriters } from "./compare-data.ts";
-import {
   findExpiringCredentials,
   findLostCredentials,
   findRevertedPasswords,
 } from "./credential-rules.ts";
-import { findLeftByDrain, findLeftByRemoval, findWaitingMembers } from "./drain-rules.ts";
-import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
-import { findFailedHandovers } from "./handovers.ts";
+import {
+  findDroppedBackups,
+  findUnfinishedRestore,
+  findUnsavedVolumes,
+  findUnusableBackups,
+} from "./data/backup-rules.ts";
+import { compareData, findStagedWriters } from "./data/compare-data.ts";
+import { findLeftByDrain, findLeftByRemoval, findWaitingMembers } from "./data/drain-rules.ts";
+import { findFailedHandovers } from "./data/handovers.ts";
 import {
   findOutdatedDirectory,
   findSwappedDirectories,
   findWritersAtOldHome,
-} from "./home-rules.ts";
+} from "./data/home-rules.ts";
+import { findVolumesOfRuns } from "./data/lost-anonymous.ts";
+import { findHalfSharedVolumes } from "./data/member-rules.ts";
+import { findLaterImages } from "./data/restored-specs.ts";
+import { findDroppedByPlan, findLeftByPlan, type PlannedService } from "./data/task-rules.ts";
+import {
+  findDoubledSidecars,
+  findRenamedService,
+  findSplitVolumes,
+  findUnprotectedVolumes,
+} from "./data/volume-rules.ts";
+import { findOutdatedByStack, findOutdatedFiles } from "./file-rules.ts";
 import { findUnsavedAutoUpdate, findUnusableAutoUpdate } from "./image-rules.ts";
 import { findPathsBelowLoans } from "./loan-rules.ts";
-import { findVolumesOfRuns } from "./lost-anonymous.ts";
-import { findHalfSharedVolumes } from "./member-rules.ts";
 import type {
   Objections,
   Proposal,
@@ -43,7 +51,6 @@ import {
   findUnreleasedRevision,
   findWaitingUpdate,
 } from "./release-rules.ts";
-import { findLaterImages } from "./restored-specs.ts";
 import {
   findBypassedRestrictions,
   findLiftedByRemoval,
@@ -75,14 +82,7 @@ import {
   findRevertedSecrets,
   findRevertedVariable,
 } from "./stale-rules.ts";
-import { findDroppedByPlan, findLeftByPlan, type PlannedService } from "./task-rules.ts";
 import { findIgnoredLabels } from "./traefik-rules.ts";
-import {
-  findDoubledSidecars,
-  findRenamedService,
-  findSplitVolumes,
-  findUnprotectedVolumes,
-} from "./volume-rules.ts";
 
 /** What a rule can ask to be given. */
 export interface RuleInputs {

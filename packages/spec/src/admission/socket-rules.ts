@@ -1,8 +1,8 @@
 // The rule about services that control or watch their node's engine.
 
 import { findHomeOf } from "../local-data/directories.ts";
+import { selectCaused } from "./data/volume-rules.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
-import { selectCaused } from "./volume-rules.ts";
 
 const engineSocket = /\/(docker|podman)\.sock$/;
 

@@ -2,8 +2,8 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { advise, type Remedy } from "../text/action.ts";
-import { formatRestoreCommand, type RestoreScope } from "../text/restore-command.ts";
 import { wireTexts } from "../text/wire-texts.ts";
+import { formatRestoreCommand, type RestoreScope } from "./restore-command.ts";
 
 export const recoveryHold: string =
   "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";

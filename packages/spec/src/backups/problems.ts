@@ -8,7 +8,6 @@ import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { type Action, advise, type Remedy } from "../text/action.ts";
-import { adviseRetry, formatRestoreCommand } from "../text/restore-command.ts";
 import { type CheckRecord, checkRecords } from "./checks.ts";
 import { offerCancel } from "./holds.ts";
 import { splitOutput } from "./quoted-output.ts";
@@ -27,6 +26,7 @@ import {
   statusRecords,
   swarmKey,
 } from "./records.ts";
+import { adviseRetry, formatRestoreCommand } from "./restore-command.ts";
 import { verificationRecords } from "./verification.ts";
 
 const toleratedCheckFailures = 2;

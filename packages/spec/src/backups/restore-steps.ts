@@ -1,8 +1,8 @@
 // The part of a restore's record that lets any leader continue it. docs/inside/backups.md has the rules.
 
 import { toKeptName } from "../local-data/activation.ts";
-import type { Copy } from "../local-data/data.ts";
 import type { HostName } from "../local-data/directories.ts";
+import type { Copy } from "../local-data/read-model/data.ts";
 import { json, selectLike, toNumberMap } from "../records/json-fields.ts";
 import type { FieldCodec } from "../records/record-kind.ts";
 import { blankMarker, type CopyMarker, toMarker } from "../records/volume-copies.ts";

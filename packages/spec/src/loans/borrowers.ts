@@ -9,7 +9,7 @@ import {
   isWithin,
   toHostName,
 } from "../local-data/directories.ts";
-import { findNodeOf } from "../local-data/directory-locator.ts";
+import { findNodeOf } from "../local-data/read-model/directory-locator.ts";
 import { nameSome } from "../parse/name-some.ts";
 import { listMembers } from "../pods/members.ts";
 import { cronTasksPolicy } from "../policies/cron-policies.ts";

@@ -29,8 +29,8 @@ import {
 import { hasDriverSettings, hasStickyVolumes, isLocalVolume } from "./local-volumes.ts";
 import { withMemberVolumes } from "./member-volumes.ts";
 import { protectsData } from "./protection.ts";
-import { listSlotRecords } from "./slot-locator.ts";
-import { listCopies, listCopiesLike } from "./volume-index.ts";
+import { listSlotRecords } from "./read-model/slot-locator.ts";
+import { listCopies, listCopiesLike } from "./read-model/volume-index.ts";
 import { listVolumeMounts, slotOfService, toVolumeMount } from "./volume-mounts.ts";
 
 /** Whether the service's new anonymous volumes stay with their replica. Those that it already keeps always do. */

@@ -2,8 +2,8 @@
 import type { Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { listWriters } from "../pods/writers.ts";
 import { stackLabel } from "../stack/labels.ts";
+import type { ListedContainer } from "./read-model/writers.ts";
 import { anonymousVolumeName } from "./volume-mounts.ts";
-import type { ListedContainer } from "./writers.ts";
 
 export const composeLabels = {
   project: "com.docker.compose.project",

@@ -6,7 +6,7 @@ import {
   type CopyRecord,
   isUnusedCopy,
 } from "../records/volume-copies.ts";
-import { type CurrentCopy, originOf } from "./current-copies.ts";
+import { type CurrentCopy, originOf } from "./read-model/current-copies.ts";
 
 /** Data that drops off the list was marked as discarded long ago, unless its node has been away ever since. */
 const replacedIdsMax = 32;

@@ -2,7 +2,7 @@
 import type { CopyRecord } from "../records/volume-copies.ts";
 import { groupByEach } from "../swarm-state.ts";
 import { replacedName } from "./activation.ts";
-import { type CurrentCopy, listGivenUp, withRivals } from "./current-copies.ts";
+import { type CurrentCopy, listGivenUp, withRivals } from "./read-model/current-copies.ts";
 
 /** docs/reference/volumes.md explains each one. */
 export type CopyStatus =

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { aRecord } from "../records/testing/objects.ts";
 import { toSwarmState } from "../swarm-state.ts";
 import { directoryRecords, findMissingBind } from "./directories.ts";
-import { listDirectoryCopies } from "./directory-locator.ts";
+import { listDirectoryCopies } from "./read-model/directory-locator.ts";
 
 test.each([
   ["bind source path does not exist: /srv/db", "/srv/db"],

@@ -15,9 +15,13 @@ import { isTerminal } from "../task-state.ts";
 import { toMs } from "../text/time.ts";
 import { type Displacement, replacedName } from "./activation.ts";
 import { awaitsFiles, hasReplicas } from "./anonymous-volumes.ts";
-import { bindingsOf, findDataNode } from "./bindings.ts";
-import { copyOn, usersOf } from "./copy-users.ts";
-import { findChooser, isOnNode, isSuperseded } from "./current-copies.ts";
+import { type HostName, hostPathOf, isOnShare, toVolumeName, withoutHost } from "./directories.ts";
+import { takenOverBy } from "./kept-mounts.ts";
+import { isAnonymousSource, isTemplated } from "./local-volumes.ts";
+import { roleOf } from "./protection.ts";
+import { bindingsOf, findDataNode } from "./read-model/bindings.ts";
+import { copyOn, usersOf } from "./read-model/copy-users.ts";
+import { findChooser, isOnNode, isSuperseded } from "./read-model/current-copies.ts";
 import {
   type Data,
   listMounted,
@@ -27,23 +31,25 @@ import {
   sharedSite,
   toData,
   volumeOn,
-} from "./data.ts";
-import { type HostName, hostPathOf, isOnShare, toVolumeName, withoutHost } from "./directories.ts";
+} from "./read-model/data.ts";
 import {
   findDirectoryResource,
   findGlobalResource,
   findNodeOf,
   listDirectories,
   listDirectoryCopies,
-} from "./directory-locator.ts";
-import { takenOverBy } from "./kept-mounts.ts";
-import { isAnonymousSource, isTemplated } from "./local-volumes.ts";
-import { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
-import { roleOf } from "./protection.ts";
+} from "./read-model/directory-locator.ts";
+import { findOutdatedHosts, type OldCopy } from "./read-model/old-copies.ts";
+import { findSlotNodeId, listSlotRecords, listSlots } from "./read-model/slot-locator.ts";
+import {
+  currentOf,
+  findCopy,
+  findCopyResource,
+  listCopies,
+  statusOf,
+} from "./read-model/volume-index.ts";
 import { unmountedKey, unmountedRecords } from "./records.ts";
-import { findSlotNodeId, listSlotRecords, listSlots } from "./slot-locator.ts";
 import { listExpansions } from "./templated-sources.ts";
-import { currentOf, findCopy, findCopyResource, listCopies, statusOf } from "./volume-index.ts";
 import { slotOfService, toVolumeMount, type VolumeUser } from "./volume-mounts.ts";
 
 export interface DisplacedCopy extends Data, HostName, Displacement {}

@@ -3,7 +3,7 @@
 
 import type { SwarmState } from "../swarm-state.ts";
 import { isOnShare } from "./directories.ts";
-import { isLeftOver, listDirectories } from "./directory-locator.ts";
+import { isLeftOver, listDirectories } from "./read-model/directory-locator.ts";
 
 interface FoundExport {
   readonly exportPath?: string | undefined;

@@ -18,10 +18,10 @@ import {
 } from "./imports.ts";
 import { isLocalVolume } from "./local-volumes.ts";
 import { protectsPlace, roleOf } from "./protection.ts";
+import { currentOf, currentOn, findCopy } from "./read-model/volume-index.ts";
+import { findMount, sharersOf } from "./read-model/volume-locator.ts";
 import { findRole } from "./roles.ts";
 import { formatDoubt, lackedFilesDoubt, readAwaitedVolume } from "./task-moves.ts";
-import { currentOf, currentOn, findCopy } from "./volume-index.ts";
-import { findMount, sharersOf } from "./volume-locator.ts";
 import { listVolumeMounts, slotOfService } from "./volume-mounts.ts";
 
 /** Whether a protected global service has written to the copy, and would miss it on that node. */

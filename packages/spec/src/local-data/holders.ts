@@ -4,10 +4,10 @@
 import { isRestoreActive, restoreRecords, statusRecords } from "../backups/records.ts";
 import { judgeFitness } from "../fitness/index.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { copyOn } from "./copy-users.ts";
-import { type Copy, listData, overlaps, sharedSite, toData } from "./data.ts";
+import { copyOn } from "./read-model/copy-users.ts";
+import { type Copy, listData, overlaps, sharedSite, toData } from "./read-model/data.ts";
+import { listSlotRecords } from "./read-model/slot-locator.ts";
 import { copyLeaseRecords, isMoveOver, moveRecords, splitList } from "./records.ts";
-import { listSlotRecords } from "./slot-locator.ts";
 import { slotOfService, stagingName } from "./volume-mounts.ts";
 
 const activities = {

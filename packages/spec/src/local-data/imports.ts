@@ -6,9 +6,9 @@ import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
 import { toMs } from "../text/time.ts";
-import type { CurrentCopy } from "./current-copies.ts";
 import { roleOf } from "./protection.ts";
-import { currentOf, listCopies } from "./volume-index.ts";
+import type { CurrentCopy } from "./read-model/current-copies.ts";
+import { currentOf, listCopies } from "./read-model/volume-index.ts";
 import { listVolumeMounts } from "./volume-mounts.ts";
 
 export function isImported({ importedAt }: CopyRecord): boolean {

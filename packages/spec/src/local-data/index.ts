@@ -5,16 +5,6 @@ export { repeatableActivationFeature, toKeptName } from "./activation.ts";
 export { chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 export type { CopyStatus, VolumeInspection } from "./copy-status.ts";
 export {
-  type CurrentCopy,
-  findChooser,
-  followData,
-  isMoveCommitted,
-  isOnNode,
-  isSuperseded,
-  listGivenUp,
-  withRivals,
-} from "./current-copies.ts";
-export {
   hasStickyVolumes,
   isLocalVolume,
   isOnDisk,
@@ -28,6 +18,16 @@ export {
   volumeRequestPrefix,
 } from "./local-volumes.ts";
 export { type Pressure, pressures, pressuresOf } from "./pressure.ts";
+export {
+  type CurrentCopy,
+  findChooser,
+  followData,
+  isMoveCommitted,
+  isOnNode,
+  isSuperseded,
+  listGivenUp,
+  withRivals,
+} from "./read-model/current-copies.ts";
 export {
   type BackupRecord,
   backupKey,

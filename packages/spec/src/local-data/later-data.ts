@@ -5,13 +5,13 @@ import type { Resource, Service } from "@swarmkit/proto/types";
 import { hashId } from "../fnv.ts";
 import { cacheByIdentity, findResources, type SwarmState } from "../swarm-state.ts";
 import { type HostName, listLaterRivals } from "./directories.ts";
-import { listDirectories } from "./directory-locator.ts";
 import { toWrittenMounts } from "./kept-mounts.ts";
 import { placeLaterImage } from "./later-images.ts";
-import type { Place } from "./places.ts";
+import { listDirectories } from "./read-model/directory-locator.ts";
+import type { Place } from "./read-model/places.ts";
+import { listCopies } from "./read-model/volume-index.ts";
 import { type UnmountedRecord, unmountedRecords } from "./records.ts";
 import { formatDoubt, laterDataDoubt } from "./task-moves.ts";
-import { listCopies } from "./volume-index.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** Only a forced update or other mounts are a decision about the data. Scaling or a new image is not. */

@@ -6,7 +6,7 @@ import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { wireTexts } from "../text/wire-texts.ts";
-import type { Place } from "./places.ts";
+import type { Place } from "./read-model/places.ts";
 import { formatDoubt } from "./task-moves.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 

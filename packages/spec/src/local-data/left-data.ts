@@ -7,10 +7,7 @@ import { nameSome } from "../parse/name-some.ts";
 import { splitMark } from "../pods/members.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
-import { type Binding, bindingsOf } from "./bindings.ts";
-import { isOnNode } from "./current-copies.ts";
 import { isOnShare } from "./directories.ts";
-import { findStackHome } from "./directory-locator.ts";
 import {
   hasStickyVolumes,
   isLocalVolume,
@@ -21,8 +18,11 @@ import {
 import type { MoveGroup } from "./move-group.ts";
 import { readsOnlyCopy } from "./path-surveys.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
+import { type Binding, bindingsOf } from "./read-model/bindings.ts";
+import { isOnNode } from "./read-model/current-copies.ts";
+import { findStackHome } from "./read-model/directory-locator.ts";
+import { findCopy, listCopies, meantBy } from "./read-model/volume-index.ts";
 import { type MoveRecord, slotKey } from "./records.ts";
-import { findCopy, listCopies, meantBy } from "./volume-index.ts";
 import { listVolumeMounts, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 export function toWarning(code: string, subject: string, reason: string, remedy = ""): Finding {

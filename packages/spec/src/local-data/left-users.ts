@@ -4,10 +4,10 @@ import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
-import { type Binding, bindingsOf } from "./bindings.ts";
 import { type DirectoryRecord, isOnShare, isWithin } from "./directories.ts";
-import { findNodeOf, isLeftOver, listDirectories } from "./directory-locator.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
+import { type Binding, bindingsOf } from "./read-model/bindings.ts";
+import { findNodeOf, isLeftOver, listDirectories } from "./read-model/directory-locator.ts";
 
 interface LeftUser {
   readonly task: Task;

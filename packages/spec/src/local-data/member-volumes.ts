@@ -9,7 +9,7 @@ import type { SwarmState } from "../swarm-state.ts";
 import { toMemberMount, toWrittenMounts, writtenSourceOf } from "./kept-mounts.ts";
 import { hasDriverSettings, isLocalVolume, isTemplated } from "./local-volumes.ts";
 import { roleOf } from "./protection.ts";
-import { listCopies } from "./volume-index.ts";
+import { listCopies } from "./read-model/volume-index.ts";
 import { slotOfService, toVolumeMount } from "./volume-mounts.ts";
 
 /**

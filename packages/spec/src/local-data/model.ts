@@ -8,47 +8,6 @@ export {
   withKeptMounts,
 } from "./anonymous-volumes.ts";
 export {
-  type Binding,
-  bindingsOf,
-  type DataNode,
-  failsOver,
-  findDataNode,
-  waitsForNode,
-} from "./bindings.ts";
-export { copyOn, reaches, usersOf } from "./copy-users.ts";
-export {
-  type Copy,
-  type Data,
-  listData,
-  listMounted,
-  type MountedData,
-  mountsData,
-  noSite,
-  overlaps,
-  type Site,
-  sharedSite,
-  toData,
-  volumeOn,
-} from "./data.ts";
-export {
-  type DirectoryUser,
-  findDirectory,
-  findDirectoryNode,
-  findNodeOf,
-  findServiceAndStack,
-  findStackHome,
-  isLeftOver,
-  isProjectPath,
-  isTemporaryPath,
-  listDirectories,
-  listDirectoryCopies,
-  listDirectoryMounts,
-  listOfStack,
-  locateDirectories,
-  toKey,
-  toPathPrefix,
-} from "./directory-locator.ts";
-export {
   type DisplacedCopy,
   findSuccessor,
   findUsedInstead,
@@ -80,9 +39,6 @@ export {
   listDataMounts,
   perTaskTemplate,
 } from "./local-volumes.ts";
-export { listDataOn } from "./node-data.ts";
-export { findOutdatedHosts, type OldCopy } from "./old-copies.ts";
-export { listPathPeers } from "./path-peers.ts";
 export {
   awaitsPaths,
   judgePaths,
@@ -92,20 +48,54 @@ export {
   surveyRecords,
   toSurveyKey,
 } from "./path-surveys.ts";
-export { adviseOnChoice, describeLeftUser, listPathUsers } from "./path-users.ts";
-export { describeDoubt, guardsRemoteWrites, type Place } from "./places.ts";
 export { findLabels, protectsData, protectsPlace, roleOf } from "./protection.ts";
-export { selectRedisLines } from "./redis-files.ts";
-export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
-export { withoutRivals } from "./rival-directories.ts";
-export { findRole, listAssumedScratch } from "./roles.ts";
-export { listSeparateWriters, type SeparateWriter } from "./separate-writers.ts";
 export {
-  dataSetting,
-  findStatedDirectory,
-  listDefaultDirectories,
-  savesSnapshots,
-} from "./server-directory.ts";
+  type Binding,
+  bindingsOf,
+  type DataNode,
+  failsOver,
+  findDataNode,
+  waitsForNode,
+} from "./read-model/bindings.ts";
+export { copyOn, reaches, usersOf } from "./read-model/copy-users.ts";
+export {
+  type Copy,
+  type Data,
+  listData,
+  listMounted,
+  type MountedData,
+  mountsData,
+  noSite,
+  overlaps,
+  type Site,
+  sharedSite,
+  toData,
+  volumeOn,
+} from "./read-model/data.ts";
+export {
+  type DirectoryUser,
+  findDirectory,
+  findDirectoryNode,
+  findNodeOf,
+  findServiceAndStack,
+  findStackHome,
+  isLeftOver,
+  isProjectPath,
+  isTemporaryPath,
+  listDirectories,
+  listDirectoryCopies,
+  listDirectoryMounts,
+  listOfStack,
+  locateDirectories,
+  toKey,
+  toPathPrefix,
+} from "./read-model/directory-locator.ts";
+export { listDataOn } from "./read-model/node-data.ts";
+export { findOutdatedHosts, type OldCopy } from "./read-model/old-copies.ts";
+export { listPathPeers } from "./read-model/path-peers.ts";
+export { adviseOnChoice, describeLeftUser, listPathUsers } from "./read-model/path-users.ts";
+export { describeDoubt, guardsRemoteWrites, type Place } from "./read-model/places.ts";
+export { listSeparateWriters, type SeparateWriter } from "./read-model/separate-writers.ts";
 export {
   findSlotNodeId,
   hasSoleWriter,
@@ -115,8 +105,8 @@ export {
   listSlots,
   tracksSlots,
   userOfSlot,
-} from "./slot-locator.ts";
-export { listLastWrites, listStackData, type StackData } from "./stack-data.ts";
+} from "./read-model/slot-locator.ts";
+export { listLastWrites, listStackData, type StackData } from "./read-model/stack-data.ts";
 export {
   currentOf,
   currentOn,
@@ -129,7 +119,7 @@ export {
   meantBy,
   statusOf,
   successorsOf,
-} from "./volume-index.ts";
+} from "./read-model/volume-index.ts";
 export {
   findMount,
   type Location,
@@ -139,4 +129,14 @@ export {
   ownerOf,
   type Sharer,
   sharersOf,
-} from "./volume-locator.ts";
+} from "./read-model/volume-locator.ts";
+export { selectRedisLines } from "./redis-files.ts";
+export { formatAdopter, formatRemovedService, hasVanished } from "./removed-services.ts";
+export { withoutRivals } from "./rival-directories.ts";
+export { findRole, listAssumedScratch } from "./roles.ts";
+export {
+  dataSetting,
+  findStatedDirectory,
+  listDefaultDirectories,
+  savesSnapshots,
+} from "./server-directory.ts";

@@ -4,20 +4,20 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { findServiceOf } from "../releases/in-force.ts";
 import { isGlobal } from "../service-mode.ts";
 import type { SwarmState } from "../swarm-state.ts";
-import { usersOf } from "./copy-users.ts";
-import { isOnNode } from "./current-copies.ts";
-import { listData, volumeOn } from "./data.ts";
 import { findHolder, type Holder } from "./holders.ts";
 import { localVolumesOf } from "./local-volumes.ts";
-import { slotKey } from "./records.ts";
-import { currentOn, isVacant } from "./volume-index.ts";
+import { usersOf } from "./read-model/copy-users.ts";
+import { isOnNode } from "./read-model/current-copies.ts";
+import { listData, volumeOn } from "./read-model/data.ts";
+import { currentOn, isVacant } from "./read-model/volume-index.ts";
 import {
   findMount,
   locateOrigin,
   locateVolume,
   locateVolumes,
   sharersOf,
-} from "./volume-locator.ts";
+} from "./read-model/volume-locator.ts";
+import { slotKey } from "./records.ts";
 import {
   isSpread,
   listVolumeMounts,

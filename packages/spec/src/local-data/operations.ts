@@ -37,6 +37,19 @@ export {
   writesLocalData,
 } from "./local-volumes.ts";
 export { findMoveGroup, findMoveHolder, hasOtherData, type MoveGroup } from "./move-group.ts";
+export { isSwarmData } from "./read-model/volume-index.ts";
+export {
+  findBindWriters,
+  findMountedVolume,
+  isSameSlot,
+  type ListedContainer,
+  listSharedWrites,
+  listWrittenData,
+  listWrittenNames,
+  runSameServer,
+  taskIdOfContainer,
+  writesDataOf,
+} from "./read-model/writers.ts";
 export { findRebootWaitMs } from "./reboots.ts";
 export {
   type CopyLease,
@@ -57,16 +70,3 @@ export {
 export { findSilentWriters, isOfReplica, mountsData } from "./silent-writers.ts";
 export { findCrashed, startMsMax, upMsMin } from "./staying-up.ts";
 export { hasStopped } from "./task-moves.ts";
-export { isSwarmData } from "./volume-index.ts";
-export {
-  findBindWriters,
-  findMountedVolume,
-  isSameSlot,
-  type ListedContainer,
-  listSharedWrites,
-  listWrittenData,
-  listWrittenNames,
-  runSameServer,
-  taskIdOfContainer,
-  writesDataOf,
-} from "./writers.ts";

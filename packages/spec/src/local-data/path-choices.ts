@@ -7,7 +7,6 @@ import { isNodeLost } from "../fitness/judge-fitness.ts";
 import { isCurrent, isWanted, mayBeRunning } from "../liveness.ts";
 import { formatShellLine } from "../parse/shell-line.ts";
 import { listRecords, type SwarmState } from "../swarm-state.ts";
-import { type Binding, bindingsOf } from "./bindings.ts";
 import {
   type DirectoryRecord,
   directoryRecords,
@@ -18,21 +17,27 @@ import {
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, isLeftOver, listDirectories, listOfPath } from "./directory-locator.ts";
 import { toWarning } from "./left-data.ts";
 import { isTemplated } from "./local-volumes.ts";
-import { listPathPeers } from "./path-peers.ts";
 import { judgePaths, listOpenPaths, type PathSurvey, toSurveyKey } from "./path-surveys.ts";
+import { protectsPlace, roleOf } from "./protection.ts";
+import { type Binding, bindingsOf } from "./read-model/bindings.ts";
+import {
+  findNodeOf,
+  isLeftOver,
+  listDirectories,
+  listOfPath,
+} from "./read-model/directory-locator.ts";
+import { listPathPeers } from "./read-model/path-peers.ts";
 import {
   findObstacle,
   listPathUsers,
   listTies,
   type Obstacle,
   type PathUser,
-} from "./path-users.ts";
-import { protectsPlace, roleOf } from "./protection.ts";
-import { listSeparateWriters } from "./separate-writers.ts";
-import { keyOfSlot } from "./slot-locator.ts";
+} from "./read-model/path-users.ts";
+import { listSeparateWriters } from "./read-model/separate-writers.ts";
+import { keyOfSlot } from "./read-model/slot-locator.ts";
 
 interface PathChoice {
   /** The slots that have had another directory at the path accept the present one. */

@@ -12,7 +12,6 @@ import { isPending } from "../problems/membership.ts";
 import { defineRecordKind, escapeKey, type RecordKind } from "../records/record-kind.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
 import { newestFirst } from "../text/time.ts";
-import { type Binding, bindingsOf, findDataNode } from "./bindings.ts";
 import {
   fitsOnOneNode,
   hostPathOf,
@@ -24,6 +23,8 @@ import {
   placesWriter,
   toHostName,
 } from "./directories.ts";
+import { findLabels, protectsPlace } from "./protection.ts";
+import { type Binding, bindingsOf, findDataNode } from "./read-model/bindings.ts";
 import {
   findNodeOf,
   findServiceAndStack,
@@ -31,11 +32,16 @@ import {
   listDirectories,
   listOfPath,
   omitPerNodeCopies,
-} from "./directory-locator.ts";
-import { listDataOn } from "./node-data.ts";
-import { listPathPeers, listPathSharers, listSoleWriters, listWritten } from "./path-peers.ts";
-import { hasRejectedBind } from "./places.ts";
-import { findLabels, protectsPlace } from "./protection.ts";
+} from "./read-model/directory-locator.ts";
+import { listDataOn } from "./read-model/node-data.ts";
+import {
+  listPathPeers,
+  listPathSharers,
+  listSoleWriters,
+  listWritten,
+} from "./read-model/path-peers.ts";
+import { hasRejectedBind } from "./read-model/places.ts";
+import { ownerOf } from "./read-model/volume-locator.ts";
 import {
   deadMountDoubt,
   formatDoubt,
@@ -45,7 +51,6 @@ import {
   silentNodesDoubt,
 } from "./task-moves.ts";
 import { withSlotPaths } from "./templated-sources.ts";
-import { ownerOf } from "./volume-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** What the nodes, by ID, have last said about one of a service's paths. A node that does not answer keeps its last answer. */

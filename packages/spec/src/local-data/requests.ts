@@ -5,6 +5,7 @@ import type * as wire from "@swarmkit/proto/types";
 import { readIntent } from "../admission/extension-fields.ts";
 import { adviseConsent } from "../admission/risks.ts";
 import { restoreRecords } from "../backups/records.ts";
+import { formatRevertCommand } from "../backups/restore-command.ts";
 import { breaksMajority, listMembers } from "../clusters/places.ts";
 import { meetsConstraints } from "../constraint.ts";
 import { isWanted } from "../liveness.ts";
@@ -14,13 +15,9 @@ import type { RecordKind } from "../records/record-kind.ts";
 import { type CopyRecord, copyKey, copyRecords } from "../records/volume-copies.ts";
 import { findRecord, keyOf, listRecords, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
-import { formatRevertCommand } from "../text/restore-command.ts";
 import { replacedName } from "./activation.ts";
 import { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
-import { listGivenUp } from "./current-copies.ts";
-import { toData } from "./data.ts";
 import { directoryRecords, homeRecords, toHostName } from "./directories.ts";
-import { findNodeOf } from "./directory-locator.ts";
 import { findUnmovedService } from "./given-up.ts";
 import { addsEmptyCopy } from "./global-volumes.ts";
 import { findHolder, type Holder } from "./holders.ts";
@@ -28,7 +25,18 @@ import { findLeftPath, findSplitData, findUnmovedData, toWarning } from "./left-
 import { findMoveGroup, findMoveHolder } from "./move-group.ts";
 import { choosePath, findSpelling, findWaitingOnShare, relocatePath } from "./path-choices.ts";
 import { surveyRecords } from "./path-surveys.ts";
-import { describeLeftUser, listFollowers } from "./path-users.ts";
+import { listGivenUp } from "./read-model/current-copies.ts";
+import { toData } from "./read-model/data.ts";
+import { findNodeOf } from "./read-model/directory-locator.ts";
+import { describeLeftUser, listFollowers } from "./read-model/path-users.ts";
+import {
+  divideCopies,
+  findCopy,
+  hasOtherVolume,
+  listCopies,
+  listVolumeOwners,
+} from "./read-model/volume-index.ts";
+import { sharersOf } from "./read-model/volume-locator.ts";
 import {
   copyLeaseRecords,
   isMoveOver,
@@ -48,14 +56,6 @@ import {
   listLeftByHome,
   listLeftByMove,
 } from "./uncompared.ts";
-import {
-  divideCopies,
-  findCopy,
-  hasOtherVolume,
-  listCopies,
-  listVolumeOwners,
-} from "./volume-index.ts";
-import { sharersOf } from "./volume-locator.ts";
 
 /** A transaction has room for 200 changes. */
 const writesMax = 190;

@@ -14,9 +14,9 @@ import {
   toHostName,
   unknownDirectory,
 } from "./directories.ts";
-import { findNodeOf, listDirectories, toPathPrefix } from "./directory-locator.ts";
-import { listPathPeers } from "./path-peers.ts";
-import { checkPlacement, type Obstacle } from "./path-users.ts";
+import { findNodeOf, listDirectories, toPathPrefix } from "./read-model/directory-locator.ts";
+import { listPathPeers } from "./read-model/path-peers.ts";
+import { checkPlacement, type Obstacle } from "./read-model/path-users.ts";
 
 /** Makes old copies of the rivals, except those that a writer uses now, or that are a reader's own. */
 export function withoutRivals(state: SwarmState, record: DirectoryRecord): DirectoryRecord {

@@ -4,11 +4,11 @@ import type { Mount, TaskSpec } from "@swarmkit/proto/types";
 import type { MountRole } from "../policies/data-policies.ts";
 import type { Labeled } from "../policies/policy.ts";
 import type { SwarmState } from "../swarm-state.ts";
-import type { MountedData } from "./data.ts";
 import { hostPathOf } from "./directories.ts";
-import { isTemporaryPath } from "./directory-locator.ts";
 import { isScratchPath, isSystemPath } from "./local-volumes.ts";
 import { findLabels, roleOf } from "./protection.ts";
+import type { MountedData } from "./read-model/data.ts";
+import { isTemporaryPath } from "./read-model/directory-locator.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 export function listMountsOf(

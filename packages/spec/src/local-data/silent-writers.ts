@@ -9,12 +9,12 @@ import { stopAfterPolicy } from "../policies/container-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { compareTaskStates } from "../task-state.ts";
-import { bindingsOf } from "./bindings.ts";
-import { listMounted } from "./data.ts";
 import { hostPathOf, isWithin, toHostName } from "./directories.ts";
-import { isOnDiskOf } from "./directory-locator.ts";
 import { isRemoteVolume } from "./local-volumes.ts";
 import { findLabels, protectsPlace, roleOf } from "./protection.ts";
+import { bindingsOf } from "./read-model/bindings.ts";
+import { listMounted } from "./read-model/data.ts";
+import { isOnDiskOf } from "./read-model/directory-locator.ts";
 import { listMountsOf } from "./roles.ts";
 import { hasStarted, hasStopped, moveMarkerOf } from "./task-moves.ts";
 

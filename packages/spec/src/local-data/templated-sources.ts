@@ -5,9 +5,9 @@ import type { Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import type { SwarmState } from "../swarm-state.ts";
 import { expandTemplate, isTemplate } from "../template/expand-template.ts";
 import { type DirectoryRecord, hostPathOf, isDataPath, isOnOwnDisk } from "./directories.ts";
-import { findDirectory, findNodeOf } from "./directory-locator.ts";
 import { withMounts } from "./kept-mounts.ts";
-import { findSlotRecord } from "./slot-locator.ts";
+import { findDirectory, findNodeOf } from "./read-model/directory-locator.ts";
+import { findSlotRecord } from "./read-model/slot-locator.ts";
 import { runsOnEachNode, slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
 /** What a template can name besides the spec and the slot. */

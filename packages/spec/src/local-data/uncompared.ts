@@ -4,10 +4,10 @@ import type { ChangeIntent, Finding, Node, Task } from "@swarmkit/proto/types";
 import { nameRisk } from "../admission/risks.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { findHome, type StackHome } from "./directories.ts";
-import { listDirectories } from "./directory-locator.ts";
 import { listGivenUpByChoice, listGivenUpByMove } from "./given-up.ts";
 import { protectsData } from "./protection.ts";
-import { sharersOf } from "./volume-locator.ts";
+import { listDirectories } from "./read-model/directory-locator.ts";
+import { sharersOf } from "./read-model/volume-locator.ts";
 
 export type Consent = Partial<Pick<ChangeIntent, "acceptedRisks" | "hasComparedCopies">>;
 

@@ -1,6 +1,6 @@
 // Applies the leader's definition of the same program to an engine's containers. Those have no spec, but show what they execute.
 import { getCodec } from "@swarmkit/proto";
-import { runSameServer } from "../local-data/writers.ts";
+import { runSameServer } from "../local-data/read-model/writers.ts";
 import { listWriters, type Writer } from "./writers.ts";
 
 export interface ContainerProgram {

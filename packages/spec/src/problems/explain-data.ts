@@ -27,7 +27,7 @@ import {
   splitDataDoubt,
 } from "../local-data/index.ts";
 import { isLocalVolume, listDataMounts, listRemoteWrites } from "../local-data/local-volumes.ts";
-import { adviseOnJobData } from "../local-data/path-users.ts";
+import { adviseOnJobData } from "../local-data/read-model/path-users.ts";
 import { findRebootWaitMs } from "../local-data/reboots.ts";
 import {
   awaitsData,

@@ -7,7 +7,7 @@ import {
   restoreRecords,
   statusRecords,
 } from "../backups/records.ts";
-import { findCurrentCopies } from "../local-data/current-copies.ts";
+import { findCurrentCopies } from "../local-data/read-model/current-copies.ts";
 import { copyLeaseRecords, isMoveOver, moveRecords } from "../local-data/records.ts";
 import type { RecordKind } from "./record-kind.ts";
 import { copyRecords } from "./volume-copies.ts";

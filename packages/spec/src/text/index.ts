@@ -1,4 +1,11 @@
 // Names, times and quantities as people read them.
+
+export {
+  adviseRecovery,
+  adviseRetry,
+  formatRestoreCommand,
+  formatRevertCommand,
+} from "../backups/restore-command.ts";
 export {
   type Action,
   actionKinds,
@@ -28,11 +35,5 @@ export {
   toPrintableLines,
 } from "./printable.ts";
 export { formatBytes, formatCpus, formatGenericResource, sum } from "./quantity.ts";
-export {
-  adviseRecovery,
-  adviseRetry,
-  formatRestoreCommand,
-  formatRevertCommand,
-} from "./restore-command.ts";
 export { formatAgo, formatPast, formatRelative, formatSpan, newestFirst, toMs } from "./time.ts";
 export { formatFinding, wireTexts } from "./wire-texts.ts";

@@ -11,7 +11,7 @@ import { leaderFeatures } from "@swarmkit/spec/policies";
 import { enableBackups, findStatus } from "../core/backups/backup-status.ts";
 import { findInterruption } from "../core/backups/interruptions.ts";
 import { type RepositoryJob, RepositoryPlanner } from "../core/backups/repository-planner.ts";
-import { restoreBackup } from "../core/backups/restore-requests.ts";
+import { restoreBackup } from "../core/backups/restores/restore-requests.ts";
 import { verifyBackup } from "../core/backups/verification.ts";
 import { assert } from "../core/lib/assert.ts";
 import { createPrng, type Prng } from "../core/lib/prng.ts";

@@ -7,14 +7,13 @@ import {
   isUnprotected,
   unprotectedRisk,
   volumeMountsOf,
-} from "../../admission/volume-rules.ts";
+} from "../../admission/data/volume-rules.ts";
 import { findBackupProblems, swarmKey } from "../../backups/index.ts";
 import { type BackupProblem, lacksRestoreCommand } from "../../backups/problems.ts";
 import { NodeSelector } from "../../constraint.ts";
 import { describeGap, featureTable } from "../../features/index.ts";
 import { isWanted } from "../../index.ts";
 import { readLabel } from "../../labels.ts";
-import { bindingsOf } from "../../local-data/bindings.ts";
 import {
   type DirectoryRecord,
   explainOtherDirectory,
@@ -22,13 +21,14 @@ import {
   isOtherDirectory,
   maySwitchCopies,
 } from "../../local-data/directories.ts";
-import { listDirectories } from "../../local-data/directory-locator.ts";
 import { findUsedInstead } from "../../local-data/displaced.ts";
 import { backupKey, backupRecords, dataLeftOn, withRivals } from "../../local-data/index.ts";
 import { listLeftUsers } from "../../local-data/left-users.ts";
 import { hasStickyVolumes } from "../../local-data/local-volumes.ts";
 import { protectsPlace } from "../../local-data/protection.ts";
-import { currentOf, listCopies } from "../../local-data/volume-index.ts";
+import { bindingsOf } from "../../local-data/read-model/bindings.ts";
+import { listDirectories } from "../../local-data/read-model/directory-locator.ts";
+import { currentOf, listCopies } from "../../local-data/read-model/volume-index.ts";
 import { slotOfService } from "../../local-data/volume-mounts.ts";
 import { formatShellLine } from "../../parse/shell-line.ts";
 import {

@@ -41,7 +41,11 @@ import type { FileHead } from "./catalog.ts";
 import { describeIdleData, describeUnmountedServer } from "./completeness.ts";
 import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 import { hasUnclearServer, isWrittenByMain, listDumped } from "./dump-mounts.ts";
-import { type DumpedPart, describePartialDump, listDumpedParts } from "./partial-volumes.ts";
+import {
+  type DumpedPart,
+  describePartialDump,
+  listDumpedParts,
+} from "./restores/partial-volumes.ts";
 import {
   asRunning,
   describeObstacle,

@@ -15,7 +15,7 @@ import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { listPossibleData, listServerData } from "./dump-mounts.ts";
-import { describePartialDump } from "./partial-volumes.ts";
+import { describePartialDump } from "./restores/partial-volumes.ts";
 import {
   asRunning,
   hasBackupMethod,

@@ -4,7 +4,7 @@ import { adviseAcceptance, nameRisk } from "@swarmkit/spec/admission";
 import { toContainerPath } from "@swarmkit/spec/backups";
 import { protectsData } from "@swarmkit/spec/data-model";
 import { nameSome } from "@swarmkit/spec/parse";
-import type { Fill, RestoreRequest } from "./restore-types.ts";
+import type { Fill, RestoreRequest } from "./restores/restore-types.ts";
 
 /** Any of these entries shows that a directory holds a project. */
 export const projectEntries: readonly string[] = [

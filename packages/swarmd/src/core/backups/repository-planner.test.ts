@@ -25,9 +25,9 @@ import {
 import { findStatus, runBackup } from "./backup-status.ts";
 import { forkLineage } from "./lineage.ts";
 import { listProtectedIds } from "./pins.ts";
-import { resumeRecovery } from "./recovery.ts";
 import { disableBackups } from "./repository.ts";
-import { cancelRestore } from "./restore-requests.ts";
+import { resumeRecovery } from "./restores/recovery.ts";
+import { cancelRestore } from "./restores/restore-requests.ts";
 import { findVerification } from "./verification.ts";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];

@@ -44,11 +44,11 @@ import {
 } from "./backup-status.ts";
 import { beginCheck, type CheckJob, finishCheck } from "./check-job.ts";
 import { findKit } from "./repository.ts";
-import { removeLoader } from "./restore-dumps.ts";
-import { finishRestore } from "./restore-steps.ts";
-import { watchRestores } from "./restore-watch.ts";
+import { removeLoader } from "./restores/restore-dumps.ts";
+import { finishRestore } from "./restores/restore-steps.ts";
+import { watchRestores } from "./restores/restore-watch.ts";
+import { succeedNodes } from "./restores/successors.ts";
 import { beginSave, finishSave, recheckMs, reportOmissions, type SaveJob } from "./save-job.ts";
-import { succeedNodes } from "./successors.ts";
 import {
   beginVerification,
   finishVerification,

@@ -26,10 +26,10 @@ import { toLoaderSpec } from "../records/run-spec.ts";
 import { withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
-import type { Loader } from "./restore-dumps.ts";
-import { findDump, hasSameArchive, planLoad } from "./restore-plan.ts";
-import { listFiles, withVolumes } from "./restore-requests.ts";
-import type { Load } from "./restore-types.ts";
+import type { Loader } from "./restores/restore-dumps.ts";
+import { findDump, hasSameArchive, planLoad } from "./restores/restore-plan.ts";
+import { listFiles, withVolumes } from "./restores/restore-requests.ts";
+import type { Load } from "./restores/restore-types.ts";
 import { describeObstacle, isPlainVolume, listReplaceable } from "./saved-data.ts";
 
 /** The other policies give access to the host, and a user's labels can attract a proxy's traffic. */

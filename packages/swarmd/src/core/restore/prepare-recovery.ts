@@ -23,12 +23,16 @@ import { findCluster } from "@swarmkit/spec/swarm-state";
 import { findStatus } from "../backups/backup-status.ts";
 import { listVanished, recordRemoval } from "../backups/expiry.ts";
 import { forkLineage, takeOverRepository } from "../backups/lineage.ts";
-import { describeFallback, describeUnused, type RecoveryPoint } from "../backups/recovery-point.ts";
 import { ensureDefaults, putKit } from "../backups/repository.ts";
-import { listAllVolumes } from "../backups/restore-requests.ts";
+import {
+  describeFallback,
+  describeUnused,
+  type RecoveryPoint,
+} from "../backups/restores/recovery-point.ts";
+import { listAllVolumes } from "../backups/restores/restore-requests.ts";
+import { describeNodes } from "../backups/restores/successors.ts";
+import { listOwnDataIds } from "../backups/restores/survivor-risks.ts";
 import { listUnsaved } from "../backups/saved-data.ts";
-import { describeNodes } from "../backups/successors.ts";
-import { listOwnDataIds } from "../backups/survivor-risks.ts";
 import type { ControlContext } from "../control/context.ts";
 import { removeNode } from "../control/node-removal.ts";
 import { newTask } from "../model/new-task.ts";

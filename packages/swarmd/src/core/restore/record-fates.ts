@@ -8,7 +8,7 @@ import {
   removeRestores,
   resetBackups,
   suspendBackups,
-} from "../backups/recovery.ts";
+} from "../backups/restores/recovery.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import { awaitNodeReports } from "../local-data/forgotten-copies.ts";

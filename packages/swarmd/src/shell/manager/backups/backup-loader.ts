@@ -10,8 +10,14 @@ import {
   adviseOnLoader,
   findLoaderTask,
   type Loader,
-} from "../../../core/backups/restore-dumps.ts";
-import type { Dump, Fill, Load, StagedFill, StandIn } from "../../../core/backups/restore-types.ts";
+} from "../../../core/backups/restores/restore-dumps.ts";
+import type {
+  Dump,
+  Fill,
+  Load,
+  StagedFill,
+  StandIn,
+} from "../../../core/backups/restores/restore-types.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { mayRun } from "../../../core/records/task-liveness.ts";
 import type { ReadView } from "../../../core/store/types.ts";

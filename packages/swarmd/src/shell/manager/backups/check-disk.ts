@@ -2,7 +2,7 @@
 
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { formatBytes } from "@swarmkit/spec/text";
-import type { StagedFill } from "../../../core/backups/restore-types.ts";
+import type { StagedFill } from "../../../core/backups/restores/restore-types.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import { type JobContext, type NodePlace, volumesOn } from "./job-context.ts";

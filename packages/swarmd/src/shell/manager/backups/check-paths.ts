@@ -9,8 +9,8 @@ import {
   listInnerMounts,
   type MissingMount,
   type ReplacedMount,
-} from "../../../core/backups/restore-paths.ts";
-import type { Load, RestoreRequest } from "../../../core/backups/restore-types.ts";
+} from "../../../core/backups/restores/restore-paths.ts";
+import type { Load, RestoreRequest } from "../../../core/backups/restores/restore-types.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { inspectOnNodes } from "../local-data/survey-paths.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";

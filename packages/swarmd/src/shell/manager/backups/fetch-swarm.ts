@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { getCodec } from "@swarmkit/proto";
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { type KitVariables, parseKit } from "@swarmkit/spec/backups";
-import { chooseRecoveryPoint } from "../../../core/backups/recovery-point.ts";
+import { chooseRecoveryPoint } from "../../../core/backups/restores/recovery-point.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { prepareRecovery } from "../../../core/restore/prepare-recovery.ts";
 import { SwarmdError } from "../../base/errors.ts";

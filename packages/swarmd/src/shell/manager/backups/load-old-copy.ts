@@ -1,8 +1,8 @@
 // Copies an old copy into a staging volume, with requests that every node with backups serves. The old copy stays as it is.
 
 import { toHostName } from "@swarmkit/spec/directories";
-import type { StagedFill } from "../../../core/backups/restore-types.ts";
-import type { RevertPlan } from "../../../core/backups/revert.ts";
+import type { StagedFill } from "../../../core/backups/restores/restore-types.ts";
+import type { RevertPlan } from "../../../core/backups/restores/revert.ts";
 import { type JobContext, volumesOn } from "./job-context.ts";
 
 export async function loadOldCopy(

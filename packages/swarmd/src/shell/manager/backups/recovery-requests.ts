@@ -9,12 +9,12 @@ import { adviseConsent, readIntent } from "@swarmkit/spec/admission";
 import { toCopyKey } from "@swarmkit/spec/backups";
 import { type DirectoryRecord, placeholders } from "@swarmkit/spec/directories";
 import { listHistory } from "../../../core/backups/lineage.ts";
-import { resumeRecovery } from "../../../core/backups/recovery.ts";
+import { resumeRecovery } from "../../../core/backups/restores/recovery.ts";
 import {
   holdContested,
   listUnheldPaths,
   type UnheldPath,
-} from "../../../core/backups/rival-directories.ts";
+} from "../../../core/backups/restores/rival-directories.ts";
 import {
   describeKeeping,
   describeReplacement,
@@ -22,7 +22,7 @@ import {
   listPendingData,
   listUnknownFiles,
   type PendingData,
-} from "../../../core/backups/survivor-risks.ts";
+} from "../../../core/backups/restores/survivor-risks.ts";
 import type { ControlContext } from "../../../core/control/context.ts";
 import { refuseWith } from "../../../core/lib/outcome.ts";
 import type { SurveyAnswers } from "../../../core/local-data/path-surveyor.ts";

@@ -6,13 +6,17 @@ import type {
   RecreateServicesResponse,
 } from "@swarmkit/proto/types";
 import { imageRecords, parseBlobs } from "@swarmkit/spec/images";
-import { findLive, type Member, Recreation } from "../../../core/backups/recreate-services.ts";
+import {
+  findLive,
+  type Member,
+  Recreation,
+} from "../../../core/backups/restores/recreate-services.ts";
 import {
   listObjects,
   listPushedDigests,
   recreateObject,
-} from "../../../core/backups/saved-objects.ts";
-import { findSavedServices, type Search } from "../../../core/backups/saved-services.ts";
+} from "../../../core/backups/restores/saved-objects.ts";
+import { findSavedServices, type Search } from "../../../core/backups/restores/saved-services.ts";
 import type { ControlContext } from "../../../core/control/context.ts";
 import { findRecord } from "../../../core/records/records.ts";
 import { createRoot, RootView } from "../../../core/store/root.ts";

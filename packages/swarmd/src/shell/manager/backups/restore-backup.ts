@@ -22,24 +22,24 @@ import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
 import { findLineage, listHistory } from "../../../core/backups/lineage.ts";
 import { listRestorable } from "../../../core/backups/other-swarms.ts";
-import { reviewOtherParts } from "../../../core/backups/partial-volumes.ts";
 import {
   type Project,
   projectEntries,
   type Review,
   reviewProjects,
 } from "../../../core/backups/project-directory.ts";
-import { listNewerCopies } from "../../../core/backups/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
+import { reviewOtherParts } from "../../../core/backups/restores/partial-volumes.ts";
+import { listNewerCopies } from "../../../core/backups/restores/recovered-volumes.ts";
 import {
   omitSharedDump,
   removeLoader,
   selectLoaded,
   startLoader,
-} from "../../../core/backups/restore-dumps.ts";
-import { describeReplacement } from "../../../core/backups/restore-notes.ts";
-import { judgeReplaced, reviewStorage } from "../../../core/backups/restore-paths.ts";
-import { describeLease, planRestore } from "../../../core/backups/restore-plan.ts";
+} from "../../../core/backups/restores/restore-dumps.ts";
+import { describeReplacement } from "../../../core/backups/restores/restore-notes.ts";
+import { judgeReplaced, reviewStorage } from "../../../core/backups/restores/restore-paths.ts";
+import { describeLease, planRestore } from "../../../core/backups/restores/restore-plan.ts";
 import {
   abandonSteps,
   addNotes,
@@ -51,25 +51,32 @@ import {
   recordSwap,
   storeSteps,
   toStep,
-} from "../../../core/backups/restore-steps.ts";
-import type { Load, RestoreRequest, StagedFill } from "../../../core/backups/restore-types.ts";
-import { locateReplaced, prepareSteps } from "../../../core/backups/restored-copies.ts";
-import { planReverts } from "../../../core/backups/revert.ts";
-import { listRivalSearches, recordRivals } from "../../../core/backups/rival-directories.ts";
+} from "../../../core/backups/restores/restore-steps.ts";
+import type {
+  Load,
+  RestoreRequest,
+  StagedFill,
+} from "../../../core/backups/restores/restore-types.ts";
+import { locateReplaced, prepareSteps } from "../../../core/backups/restores/restored-copies.ts";
+import { planReverts } from "../../../core/backups/restores/revert.ts";
+import {
+  listRivalSearches,
+  recordRivals,
+} from "../../../core/backups/restores/rival-directories.ts";
 import {
   describeSharingRefusal,
   listFilledPaths,
   listGuardedPaths,
   listSharingConflicts,
   mergeSharers,
-} from "../../../core/backups/shared-restore.ts";
+} from "../../../core/backups/restores/shared-restore.ts";
 import {
   checkSurvivors,
   checkUnsaved,
   isSurvivor,
   listSurviving,
   omitSurvivors,
-} from "../../../core/backups/survivors.ts";
+} from "../../../core/backups/restores/survivors.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { findHeldTask, toHeld } from "../../../core/local-data/restore-holds.ts";

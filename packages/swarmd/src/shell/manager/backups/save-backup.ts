@@ -28,7 +28,7 @@ import {
   describeSplit,
 } from "../../../core/backups/data-checks.ts";
 import { checkWriter, listHistory, recordWriter } from "../../../core/backups/lineage.ts";
-import { checkOtherFiles } from "../../../core/backups/partial-volumes.ts";
+import { checkOtherFiles } from "../../../core/backups/restores/partial-volumes.ts";
 import { describeRuleLimit, isRepetition } from "../../../core/backups/retention.ts";
 import type { SaveJob } from "../../../core/backups/save-job.ts";
 import { checkTaskStayed, withTaskVolumes } from "../../../core/backups/task-volumes.ts";

@@ -10,8 +10,8 @@ import {
   findLoaderTask,
   type Loader,
   unchangedError,
-} from "../../../core/backups/restore-dumps.ts";
-import type { Fill, Load } from "../../../core/backups/restore-types.ts";
+} from "../../../core/backups/restores/restore-dumps.ts";
+import type { Fill, Load } from "../../../core/backups/restores/restore-types.ts";
 import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
