@@ -1,7 +1,9 @@
 // Fails when a source file imports across a layer boundary.
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { core, type Layer, layers, shell, swarmctl, swarmctlOrder } from "./import-layers.ts";
+import type { Layer } from "./layers/layer.ts";
+import { core, layers, shell } from "./layers/layers.ts";
+import { swarmctl, swarmctlOrder } from "./layers/swarmctl.ts";
 
 const importPattern =
   /^(import|export)(\s+type)?\b[^"';]*?\bfrom\s+"([^"]+)"|^import\s+"([^"]+)"|\bimport\(\s*"([^"]+)"/gm;

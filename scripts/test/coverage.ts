@@ -11,7 +11,7 @@ export const measuredPaths: readonly string[] = [
   "packages/swarmd/src/core/backups/",
   "packages/swarmd/src/core/local-data/",
   "packages/swarmd/src/core/orchestrator/local-data/",
-  "packages/swarmd/src/core/records/directories.ts",
+  "packages/swarmd/src/core/local-data/directories.ts",
 ];
 
 export interface TestCoverage {

@@ -30,15 +30,18 @@ import { loadStackHistory } from "../../packages/swarmctl/src/stack/history/stac
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
+import { slotLeases } from "../../packages/swarmd/src/core/local-data/slot-leases.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
-import { barredRecords, limitRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
 import {
   groupRecords,
   machineRecords,
 } from "../../packages/swarmd/src/core/records/node-groups.ts";
-import { slotLeases } from "../../packages/swarmd/src/core/records/slot-leases.ts";
 import { warningRecords } from "../../packages/swarmd/src/core/records/warnings.ts";
+import {
+  barredRecords,
+  limitRecords,
+} from "../../packages/swarmd/src/core/releases/image-watch.ts";
 import type { ReadView } from "../../packages/swarmd/src/core/store/types.ts";
 import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";

@@ -35,16 +35,19 @@ import { noSurvey, surveyRecords } from "../../packages/spec/src/local-data/path
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
 import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
+import { slotLeases } from "../../packages/swarmd/src/core/local-data/slot-leases.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
-import { barredRecords, limitRecords } from "../../packages/swarmd/src/core/records/image-watch.ts";
 import {
   groupRecords,
   machineRecords,
   newGroup,
   newMachine,
 } from "../../packages/swarmd/src/core/records/node-groups.ts";
-import { slotLeases } from "../../packages/swarmd/src/core/records/slot-leases.ts";
 import { warningRecords } from "../../packages/swarmd/src/core/records/warnings.ts";
+import {
+  barredRecords,
+  limitRecords,
+} from "../../packages/swarmd/src/core/releases/image-watch.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";

@@ -53,7 +53,7 @@ const writers = [
   "swarmd/core/orchestrator/local-data/return-to-files.ts",
   "swarmd/core/orchestrator/local-data/slot-recorder.ts",
   "swarmd/core/plan/plan-request.ts",
-  "swarmd/core/records/directories.ts",
+  "swarmd/core/local-data/directories.ts",
   "swarmd/core/records/slot-data.ts",
   "swarmd/shell/docker-api/containers/standalone/volume-copies.ts",
 ];

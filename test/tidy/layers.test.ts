@@ -4,7 +4,9 @@
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { findArrowsUp, findViolations, listSources } from "../../scripts/check-imports.ts";
-import { type Layer, layers, swarmctl, swarmctlOrder } from "../../scripts/import-layers.ts";
+import type { Layer } from "../../scripts/layers/layer.ts";
+import { layers } from "../../scripts/layers/layers.ts";
+import { swarmctl, swarmctlOrder } from "../../scripts/layers/swarmctl.ts";
 import { findCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 

@@ -9,7 +9,7 @@ import { blankMarker } from "../../../packages/spec/src/records/volume-copies.ts
 import { putKit } from "../../../packages/swarmd/src/core/backups/repository.ts";
 import { restoreBackup } from "../../../packages/swarmd/src/core/backups/restores/restore-requests.ts";
 import { reportCopies } from "../../../packages/swarmd/src/core/local-data/copy-reports.ts";
-import { changeDirectories } from "../../../packages/swarmd/src/core/records/directories.ts";
+import { changeDirectories } from "../../../packages/swarmd/src/core/local-data/directories.ts";
 import { findRecord, listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { prepareRecovery } from "../../../packages/swarmd/src/core/restore/prepare-recovery.ts";
 import { Share } from "../node/memory-files.ts";

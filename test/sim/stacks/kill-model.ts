@@ -4,8 +4,8 @@ import { ownerIdOf, stackRecords } from "../../../packages/spec/src/releases/ind
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
-import { listRoutes } from "../../../packages/swarmd/src/core/records/gateway.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
+import { listRoutes } from "../../../packages/swarmd/src/core/routes/gateway.ts";
 import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
 import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
 import { present } from "../engine/present.ts";

@@ -12,7 +12,7 @@ import { planRestore } from "../../../packages/swarmd/src/core/backups/restores/
 import { toStep } from "../../../packages/swarmd/src/core/backups/restores/restore-steps.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { putRecord } from "../../../packages/swarmd/src/core/records/records.ts";
-import { toLoaderSpec } from "../../../packages/swarmd/src/core/records/run-spec.ts";
+import { toLoaderSpec } from "../../../packages/swarmd/src/core/releases/run-spec.ts";
 import { unwrap } from "../../../packages/swarmd/src/shell/base/refusal-error.ts";
 import { toBackupSequence } from "./backup-sequences.ts";
 import { create, runSequence } from "./sequences.ts";

@@ -8,7 +8,7 @@ import type { ControlContext } from "../core/control/context.ts";
 import { pauseUpdate, promoteUpdate, resumeUpdate, runJob } from "../core/control/releases.ts";
 import { createService } from "../core/control/services.ts";
 import type { Outcome } from "../core/lib/outcome.ts";
-import { listRuns } from "../core/records/runs.ts";
+import { listRuns } from "../core/releases/runs.ts";
 import type { WriteTransaction } from "../core/store/types.ts";
 import { aControlContext } from "./control-caller.ts";
 import { countingIds } from "./orchestration-world.ts";

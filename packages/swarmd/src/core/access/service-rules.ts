@@ -23,7 +23,7 @@ import { serviceMarkers } from "@swarmkit/spec/labels";
 import { findPodProblem, isPod, joinMembers, listMembers } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { readPlaceholderName } from "@swarmkit/spec/stack";
-import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
+import { findGatewayNetwork, isIsolatedNetwork } from "../routes/gateway.ts";
 import {
   adminOnly,
   allowed,

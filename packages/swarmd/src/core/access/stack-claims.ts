@@ -14,8 +14,8 @@ import { inForce } from "@swarmkit/spec/in-force";
 import type { ClaimKey } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findClaim, listClaims } from "../records/claims.ts";
-import { findGateway } from "../records/gateway.ts";
-import { listGrants } from "../records/reserved-hosts.ts";
+import { findGateway } from "../routes/gateway.ts";
+import { listGrants } from "../routes/reserved-hosts.ts";
 import { type FieldRule, type Place, problem } from "./field-rules.ts";
 import { adviseGrant, grantIn, type Problems } from "./scope.ts";
 

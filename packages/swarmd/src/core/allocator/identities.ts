@@ -19,8 +19,8 @@ import {
   findRecord,
   findResources,
 } from "@swarmkit/spec/swarm-state";
+import { findStandIn } from "../local-data/stand-ins.ts";
 import { addressRoleOf, sharesAddress } from "../model/networks/kept-addresses.ts";
-import { findStandIn } from "../records/stand-ins.ts";
 import type { ReadView } from "../store/types.ts";
 
 export type Replica = Pick<Task, "serviceAnnotations" | "serviceId" | "slot">;

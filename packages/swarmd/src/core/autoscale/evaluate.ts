@@ -13,8 +13,8 @@ import {
 import { inForce } from "@swarmkit/spec/in-force";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
-import { applyHold, findBaseSettings, findHold } from "../records/holds.ts";
 import { findRecord, putRecord } from "../records/records.ts";
+import { applyHold, findBaseSettings, findHold } from "../releases/holds.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { observe, type Usage } from "./observe.ts";
 import { activeStatus, type Recommendation, recommend, type Situation } from "./recommend.ts";

@@ -33,9 +33,9 @@ import { describeHolder, findHolder } from "@swarmkit/spec/local-data-operations
 import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { describeOtherDirectory } from "../local-data/directories.ts";
 import { RestoreHolds } from "../local-data/restore-holds.ts";
 import { hostOf } from "../model/engine-support.ts";
-import { describeOtherDirectory } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
 import { describeIdleData, describeUnmountedServer } from "./completeness.ts";

@@ -28,7 +28,7 @@ import type { Millis } from "../lib/time.ts";
 import { isHeldFor } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
-import { findRevisedAt } from "../records/revisions.ts";
+import { findRevisedAt } from "../releases/revisions.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { noMethod, obstacle } from "./backup-plan.ts";
 import { volumeOf } from "./data-checks.ts";

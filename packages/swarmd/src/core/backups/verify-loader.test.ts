@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { aNode, aService } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
-import { createJob } from "../records/runs.ts";
+import { createJob } from "../releases/runs.ts";
 import { isOwnBackup } from "./verification.ts";
 import { planVerification, removeVerifiers, toVerifierSpec } from "./verify-loader.ts";
 

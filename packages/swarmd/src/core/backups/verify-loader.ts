@@ -21,9 +21,9 @@ import {
 import { hasProvedItself, ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { listRevisions } from "../records/image-watch.ts";
-import { toLoaderSpec } from "../records/run-spec.ts";
-import { withNameSuffix } from "../records/runs.ts";
+import { listRevisions } from "../releases/image-watch.ts";
+import { toLoaderSpec } from "../releases/run-spec.ts";
+import { withNameSuffix } from "../releases/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import type { Loader } from "./restores/restore-dumps.ts";

@@ -26,10 +26,10 @@ import {
 } from "@swarmkit/spec/admission";
 import { type Outcome, type Refusal, refuseWith, succeed } from "../lib/outcome.ts";
 import { recordAcceptedSplits } from "../local-data/accepted-splits.ts";
+import { confirmCopies } from "../local-data/directories.ts";
 import type { Principal } from "../model/principal.ts";
-import { confirmCopies } from "../records/directories.ts";
-import { recordReplacedSecrets } from "../records/replaced-secrets.ts";
 import { recordWarning } from "../records/warnings.ts";
+import { recordReplacedSecrets } from "../releases/replaced-secrets.ts";
 import { findReplacementObstacles } from "../scheduler/replacement-obstacles.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { RequestContext } from "./context.ts";

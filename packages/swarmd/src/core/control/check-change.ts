@@ -16,7 +16,7 @@ import { findHoldReason } from "@swarmkit/spec/releases";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import type { Tables } from "@swarmkit/spec/swarm-state";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { findHold, findHoldAfterHook, writeHold } from "../records/holds.ts";
+import { findHold, findHoldAfterHook, writeHold } from "../releases/holds.ts";
 import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import { checkValidity } from "./admission.ts";

@@ -18,15 +18,15 @@ import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
-import { toDebugTemplate, toOneOffSpec } from "../records/one-off-spec.ts";
 import { findRecord, putRecord } from "../records/records.ts";
-import { toHookSpec } from "../records/run-spec.ts";
-import { activeRunsMax, createJob, findHookNode, withNameSuffix } from "../records/runs.ts";
+import { toHookSpec } from "../releases/run-spec.ts";
+import { activeRunsMax, createJob, findHookNode, withNameSuffix } from "../releases/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
 import { getById } from "./find-objects.ts";
 import { withSignatures } from "./image-signatures.ts";
+import { toDebugTemplate, toOneOffSpec } from "./one-off-spec.ts";
 import { invalidArgument, notFound, refuseFor } from "./refusals.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
 

@@ -1,7 +1,7 @@
 import type { RebalanceRequest, RebalanceResponse } from "@swarmkit/proto/types";
 import { rebalancedServicesMax } from "@swarmkit/spec/placement";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { findRebalanceObstacle, startRebalance } from "../records/rebalances.ts";
+import { findRebalanceObstacle, startRebalance } from "../scheduler/rebalance/rebalances.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { getById } from "./find-objects.ts";
 

@@ -18,11 +18,11 @@ import { resourceKinds } from "@swarmkit/spec/labels";
 import { checkRecordedRequest } from "@swarmkit/spec/local-data-operations";
 import { type Outcome, refuse, refuseWith, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
-import { checkNewLoan } from "../records/host-loans.ts";
-import { removeRevisionFiles } from "../records/projects.ts";
+import { removeRevisionFiles } from "../releases/projects.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue } from "./find-objects.ts";
+import { checkNewLoan } from "./host-loans.ts";
 import { toOutcome } from "./refusals.ts";
 import { selectAny, type Traits } from "./select.ts";
 

@@ -15,6 +15,7 @@ import {
 import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
+import { checkFirstUse } from "../records/manager-support.ts";
 import {
   findGateway,
   findGatewayNetwork,
@@ -22,9 +23,8 @@ import {
   listOlderGatewayNodes,
   listRoutes,
   toGatewayRoute,
-} from "../records/gateway.ts";
-import { checkFirstUse } from "../records/manager-support.ts";
-import { findRouteUsers } from "../records/route-users.ts";
+} from "../routes/gateway.ts";
+import { findRouteUsers } from "../routes/route-users.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** All routes go to a node in one message, which this keeps below gRPC's 4 MiB. */

@@ -12,7 +12,7 @@ import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { findRollbackSpec } from "../records/holds.ts";
+import { findRollbackSpec } from "../releases/holds.ts";
 import type { ReadView } from "../store/types.ts";
 
 type Versions = Pick<Service, "previousSpec" | "previousSpecVersion">;

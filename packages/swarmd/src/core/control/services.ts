@@ -28,16 +28,16 @@ import { toTimestamp } from "../lib/time.ts";
 import { findSecondWriter } from "../local-data/second-writers.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { confirmDeployed, recordService } from "../records/claims.ts";
-import { keepGatewaySettings } from "../records/gateway.ts";
-import { inheritBarred, keepBarred } from "../records/image-watch.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
+import { inheritBarred, keepBarred } from "../releases/image-watch.ts";
 import {
   keepRevisedAt,
   recordCreator,
   recordRevision,
   removeRevisions,
-} from "../records/revisions.ts";
-import { listRuns } from "../records/runs.ts";
+} from "../releases/revisions.ts";
+import { listRuns } from "../releases/runs.ts";
+import { keepGatewaySettings } from "../routes/gateway.ts";
 import { findPortConflict } from "../store/find-port-conflict.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { type ControlContext, isByDeployer } from "./context.ts";

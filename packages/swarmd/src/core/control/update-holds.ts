@@ -20,9 +20,9 @@ import {
   preDeployPolicy,
 } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { findGatewayNetwork } from "../records/gateway.ts";
-import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../records/holds.ts";
 import { removeRecord } from "../records/records.ts";
+import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../releases/holds.ts";
+import { findGatewayNetwork } from "../routes/gateway.ts";
 import type { WriteTransaction } from "../store/types.ts";
 
 /** Returns the service to store. `before` is undefined for a new service. */

@@ -25,6 +25,7 @@ import {
   readInternalSecret,
   removeInternalSecret,
 } from "../records/internal-secrets.ts";
+import { findResource } from "../records/records.ts";
 import {
   filesName,
   isKept,
@@ -33,8 +34,7 @@ import {
   type Stamp,
   type StoredVariable,
   type StoredVersion,
-} from "../records/projects.ts";
-import { findResource } from "../records/records.ts";
+} from "../releases/projects.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** Returns `sha256:` and the digest in hexadecimal. */

@@ -30,8 +30,8 @@ import {
   type Stamp,
   type StoredProject,
   type StoredVariable,
-} from "../records/projects.ts";
-import { replacedValuesMax } from "../records/replaced-secrets.ts";
+} from "../releases/projects.ts";
+import { replacedValuesMax } from "../releases/replaced-secrets.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { type Hash, stampOf } from "./project-files.ts";
 

@@ -7,11 +7,11 @@ import type {
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { listLoans } from "@swarmkit/spec/loans";
+import { guardDirectories } from "../local-data/directories.ts";
 import { claimMounts } from "../local-data/mount-claims.ts";
 import { expandKnownPaths } from "../local-data/templated-paths.ts";
 import { isUnsupportedPod } from "../model/unsupported-pod.ts";
 import { hasMounts } from "../model/volume-sources.ts";
-import { guardDirectories } from "../records/directories.ts";
 import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";

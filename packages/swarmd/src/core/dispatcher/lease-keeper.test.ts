@@ -13,8 +13,8 @@ import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { StatefulWorld, toPolicyLabels } from "../../testing/stateful-world.ts";
 import { succeed } from "../lib/outcome.ts";
-import { changeDirectories } from "../records/directories.ts";
-import { distrustLeases, planLease } from "../records/slot-leases.ts";
+import { changeDirectories } from "../local-data/directories.ts";
+import { distrustLeases, planLease } from "../local-data/slot-leases.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 
 /** 20 s and the default grace period, with the margins. */

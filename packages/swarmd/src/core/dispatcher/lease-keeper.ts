@@ -8,6 +8,13 @@ import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import {
+  holdsLease,
+  planLease,
+  type SlotLease,
+  slotLeases,
+  waitMsMax,
+} from "../local-data/slot-leases.ts";
+import {
   changedKey,
   findRecord,
   findResource,
@@ -15,13 +22,6 @@ import {
   putRecord,
   removeRecord,
 } from "../records/records.ts";
-import {
-  holdsLease,
-  planLease,
-  type SlotLease,
-  slotLeases,
-  waitMsMax,
-} from "../records/slot-leases.ts";
 import { replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { Batch, Commit, ReadView, WriteTransaction } from "../store/types.ts";
 import type { DispatcherStore } from "./leader-dispatcher.ts";

@@ -9,12 +9,12 @@ import {
   readTaskPolicy,
   utsPolicy,
 } from "@swarmkit/spec/policies";
+import { findStandIn } from "../local-data/stand-ins.ts";
 import { isStandby } from "../model/networks/fixed-addresses.ts";
 import { addressRoleOf, listKeepable } from "../model/networks/kept-addresses.ts";
 import { hostnameOf } from "../model/networks/task-dns-names.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import { formatOwner } from "../model/task-scope.ts";
-import { findStandIn } from "../records/stand-ins.ts";
 import type { ReadView } from "../store/types.ts";
 
 export function applyIdentity(view: ReadView, task: Task, node: Node | undefined): Task {

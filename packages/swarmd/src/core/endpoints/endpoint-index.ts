@@ -22,7 +22,7 @@ import {
   toCarriedNetwork,
   toCarriedService,
 } from "../model/networks/overlay-records.ts";
-import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
+import { findGatewayNetwork, isIsolatedNetwork } from "../routes/gateway.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { findTargetPorts, isExposed } from "./target-ports.ts";
 

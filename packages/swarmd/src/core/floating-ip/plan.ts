@@ -4,7 +4,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { FloatingIpPlan, Node } from "@swarmkit/proto/types";
 import { findFloatingIp, hasAddress, listReports, reportTextOf } from "@swarmkit/spec/floating-ip";
 import { isGateway } from "@swarmkit/spec/gateway";
-import { findGateway } from "../records/gateway.ts";
+import { findGateway } from "../routes/gateway.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { peersMax } from "./election.ts";
 

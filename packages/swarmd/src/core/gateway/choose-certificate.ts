@@ -7,8 +7,8 @@ import {
   wildcardOf,
 } from "@swarmkit/spec/gateway";
 import { earliest, type Millis } from "../lib/time.ts";
-import { listRoutes } from "../records/gateway.ts";
 import { listRecords } from "../records/records.ts";
+import { listRoutes } from "../routes/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { findAcme } from "./certificate-store.ts";
 

@@ -5,7 +5,6 @@ import { type AcmeRecord, acmeKey, acmeRecords, parseHostName } from "@swarmkit/
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { listRoutes } from "../records/gateway.ts";
 import {
   putInternalSecret,
   readInternalSecret,
@@ -13,6 +12,7 @@ import {
 } from "../records/internal-secrets.ts";
 import { checkFirstUse } from "../records/manager-support.ts";
 import { putRecord } from "../records/records.ts";
+import { listRoutes } from "../routes/gateway.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findAcme } from "./certificate-store.ts";
 import { CertificateChooser } from "./choose-certificate.ts";

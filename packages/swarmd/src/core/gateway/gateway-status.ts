@@ -20,14 +20,14 @@ import {
 } from "@swarmkit/spec/gateway";
 import { isAvailable } from "@swarmkit/spec/health";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { findRecord } from "../records/records.ts";
 import {
   findGateway,
   findGatewayNetwork,
   findLastSettings,
   findRouteOwners,
   listRoutes,
-} from "../records/gateway.ts";
-import { findRecord } from "../records/records.ts";
+} from "../routes/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
 import { toDnsSettings } from "./dns-settings.ts";

@@ -9,7 +9,7 @@ import {
   wildcardOf,
 } from "@swarmkit/spec/gateway";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
-import { findGateway, listRoutes } from "../records/gateway.ts";
+import { findGateway, listRoutes } from "../routes/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { findAcme } from "./certificate-store.ts";
 import { CertificateChooser, sharingEnd } from "./choose-certificate.ts";

@@ -12,7 +12,7 @@ import {
   routeKey,
   wildcardOf,
 } from "@swarmkit/spec/gateway";
-import { findUserProblem } from "../records/htpasswd.ts";
+import { findUserProblem } from "../routes/htpasswd.ts";
 import type { Backend } from "./backends.ts";
 import type { KeyPair } from "./certificate-store.ts";
 import type { ProxyTraits, Section } from "./route-middlewares.ts";

@@ -10,9 +10,9 @@ import {
 } from "@swarmkit/spec/gateway";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { findGateway, listRoutes } from "../records/gateway.ts";
 import { putInternalSecret } from "../records/internal-secrets.ts";
 import { findRecord, listRecords, putRecord } from "../records/records.ts";
+import { findGateway, listRoutes } from "../routes/gateway.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import {
   accountKeySecret,

@@ -31,8 +31,8 @@ import { updateService } from "../control/services.ts";
 import type { Millis } from "../lib/time.ts";
 import { isRecovering } from "../local-data/restore-holds.ts";
 import { isDrill } from "../records/drill.ts";
-import { changeWatch, findWatch, listBarred, remember } from "../records/image-watch.ts";
 import { findRecord, listRecords } from "../records/records.ts";
+import { changeWatch, findWatch, listBarred, remember } from "../releases/image-watch.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** An update that could not follow its backup within this time needs another one. */

@@ -1,5 +1,5 @@
 // Looks for newer images on the swarm's schedule, one request at a time, and releases them where a service asks for it.
-// Reads the cluster, services and backup statuses. Writes the records in `core/records/image-watch.ts`, notifications,
+// Reads the cluster, services and backup statuses. Writes the records in `core/releases/image-watch.ts`, notifications,
 // backup requests, and services as a client would. It has no deadline while the checks are off.
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
@@ -14,8 +14,8 @@ import type { ControlContext } from "../control/context.ts";
 import { isEqual } from "../lib/equal.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { shorten } from "../notify/announcer.ts";
-import { changeWatch, findWatch, limitRecords } from "../records/image-watch.ts";
 import { changedKey, listRecords, removeRecord } from "../records/records.ts";
+import { changeWatch, findWatch, limitRecords } from "../releases/image-watch.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import {

@@ -9,8 +9,8 @@ import {
 } from "@swarmkit/spec/images";
 import type { Millis } from "../lib/time.ts";
 import { shorten } from "../notify/announcer.ts";
-import { changeWatch, findWatch, limitRecords } from "../records/image-watch.ts";
 import { findRecord, putRecord, removeRecord } from "../records/records.ts";
+import { changeWatch, findWatch, limitRecords } from "../releases/image-watch.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 
 /** A failed lookup is repeated after this long, or after the interval if that is shorter. */

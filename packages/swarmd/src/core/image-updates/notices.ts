@@ -16,14 +16,14 @@ import {
   shorten,
 } from "../notify/announcer.ts";
 import { type Notice, notificationRecords, receiverRecords } from "../notify/records.ts";
+import { listRecords } from "../records/records.ts";
 import {
   changeWatch,
   findWatch,
   listBarred,
   listRevisions,
   remember,
-} from "../records/image-watch.ts";
-import { listRecords } from "../records/records.ts";
+} from "../releases/image-watch.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { automaticCause, explainWait, listDueImages } from "./auto-update.ts";
 

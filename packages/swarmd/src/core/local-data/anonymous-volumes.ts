@@ -9,7 +9,7 @@ import { ownerIdOf, runKey, runRecords } from "@swarmkit/spec/releases";
 import { readKeepLabel } from "../container/keep-volumes.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import { findRecord } from "../records/records.ts";
-import { expandInMounts } from "../records/run-spec.ts";
+import { expandInMounts } from "../releases/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** Returns the task as its node must see it, or the same object. A task that has begun to keep its volumes goes on. */

@@ -28,9 +28,9 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { toMs, wireTexts } from "@swarmkit/spec/text";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
-import { recordDirectories } from "../records/directories.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { recordDirectories } from "./directories.ts";
 
 /** The number of slots that a node remembers. */
 export const lastMountsMax = 1000;

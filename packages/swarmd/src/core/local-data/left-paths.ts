@@ -19,9 +19,9 @@ import {
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, groupByEach, keyOf } from "@swarmkit/spec/swarm-state";
 import { wireTexts } from "@swarmkit/spec/text";
-import { recordDirectories } from "../records/directories.ts";
 import { changeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { recordDirectories } from "./directories.ts";
 import type { PathReport } from "./path-reports.ts";
 
 const groupByLeftHost = cacheByIdentity((resources: readonly Resource[]) =>

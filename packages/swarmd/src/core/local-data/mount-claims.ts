@@ -14,9 +14,9 @@ import {
 import { hostPathOf, isOnShare } from "@swarmkit/spec/directories";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { isMoveOver, moveRecords, slotKey } from "@swarmkit/spec/local-data";
-import { findExpected } from "../records/directories.ts";
 import { findRecord } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
+import { findExpected } from "./directories.ts";
 
 /** Returns the task with the mount points and exports that its node must have, or the same object. */
 export function claimMounts(view: ReadView, task: Task): Task {

@@ -5,7 +5,7 @@ import { listVersions } from "@swarmkit/spec/in-force";
 import { listSharedWrites } from "@swarmkit/spec/local-data-operations";
 import { isPod, listWriters, type Writer } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { findHold } from "../records/holds.ts";
+import { findHold } from "../releases/holds.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Returns why the service must not get `spec`. Two services without sidecars can share anything. */

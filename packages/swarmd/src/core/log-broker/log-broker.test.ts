@@ -2,7 +2,7 @@ import type { Task, TaskState } from "@swarmkit/proto/types";
 import { beforeEach, describe, expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { LogWorld, textsOf } from "../../testing/log-world.ts";
-import { startRun } from "../records/runs.ts";
+import { startRun } from "../releases/runs.ts";
 import {
   attemptsMax,
   connectMsMax,

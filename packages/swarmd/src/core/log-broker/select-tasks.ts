@@ -3,7 +3,7 @@ import { compareTaskStates, taskName } from "@swarmkit/spec";
 import { isPod } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
-import { listRuns } from "../records/runs.ts";
+import { listRuns } from "../releases/runs.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Subscription } from "./subscription.ts";
 

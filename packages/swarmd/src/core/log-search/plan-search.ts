@@ -9,7 +9,7 @@ import type {
 import { listFeatures } from "@swarmkit/spec/features";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { compareTimestamps } from "../lib/time.ts";
-import { listRuns } from "../records/runs.ts";
+import { listRuns } from "../releases/runs.ts";
 import type { ReadView } from "../store/types.ts";
 import {
   compareSources,

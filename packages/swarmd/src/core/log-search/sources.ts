@@ -15,7 +15,7 @@ export const logSearchPath = "/swarmd/logs";
 /** Listed in the features label of nodes that serve that exchange. */
 export const logSearchFeature = "log-search";
 
-/** What the leader appends to a service's name for a cron run or a hook (`core/records/runs.ts`). */
+/** What the leader appends to a service's name for a cron run or a hook (`core/releases/runs.ts`). */
 const runSuffix = /(?:(?:-pre-deploy)?-\d{8}-\d{6}|-[0-9a-z]{25})$/;
 const nameLengthMax = 63;
 

@@ -10,7 +10,7 @@ import {
   planNetworks,
 } from "../../testing/endpoint-world.ts";
 import { createGatewayWorld } from "../../testing/gateway-world.ts";
-import { findGateway, findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
+import { findGateway, findGatewayNetwork, isIsolatedNetwork } from "../routes/gateway.ts";
 import { isolationScript } from "./isolation-rules.ts";
 import { Names } from "./names.ts";
 

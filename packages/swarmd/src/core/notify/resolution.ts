@@ -17,7 +17,7 @@ import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
 import { groupRecords } from "../records/node-groups.ts";
 import { findRecord, listRecords } from "../records/records.ts";
-import { listRuns } from "../records/runs.ts";
+import { listRuns } from "../releases/runs.ts";
 import type { ReadView } from "../store/types.ts";
 import { type Resolution, receiverRecords } from "./records.ts";
 

@@ -3,7 +3,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isPinned } from "@swarmkit/spec/in-force";
 import { isHeld } from "@swarmkit/spec/local-data";
-import { findHold } from "../records/holds.ts";
+import { findHold } from "../releases/holds.ts";
 import type { ReadView } from "../store/types.ts";
 import { isTaskDirtyIn } from "./dirty-slots.ts";
 

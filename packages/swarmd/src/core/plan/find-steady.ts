@@ -4,7 +4,7 @@ import { findCluster } from "@swarmkit/spec/swarm-state";
 import { isPendingNode } from "../model/pending-node.ts";
 import { isNodeLost } from "../orchestrator/task-health.ts";
 import { retentionOf } from "../orchestrator/task-reaper/task-reaper.ts";
-import { findHold } from "../records/holds.ts";
+import { findHold } from "../releases/holds.ts";
 import { SteadyServices } from "../store/steady-services.ts";
 import type { ServiceSummary, TaskSummary } from "../store/task-totals.ts";
 import type { ReadView } from "../store/types.ts";

@@ -2,7 +2,7 @@
 // a replica that has been waiting for a node would take it, and the update could never be promoted.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
-import { findHold } from "../records/holds.ts";
+import { findHold } from "../releases/holds.ts";
 import type { ReadView } from "../store/types.ts";
 import type { NodeSet } from "./node-set.ts";
 import { findLastPlaced, findSlotTasks, type SlotOf } from "./slot-history.ts";

@@ -45,11 +45,11 @@ import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/polici
 import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
+import { listPathVerdicts } from "../local-data/directories.ts";
 import { unreportedMessage } from "../local-data/forgotten-copies.ts";
 import { listEarlierWriters } from "../local-data/predecessors.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { hasMounts } from "../model/volume-sources.ts";
-import { listPathVerdicts } from "../records/directories.ts";
 import { listRecords } from "../records/records.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";

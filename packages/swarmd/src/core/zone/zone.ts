@@ -2,7 +2,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import { wildcardOf } from "@swarmkit/spec/gateway";
-import { findGateway, listRoutes } from "../records/gateway.ts";
+import { findGateway, listRoutes } from "../routes/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { findHosts, findPortTargets, type Host, type PortTarget } from "./port-targets.ts";
 

@@ -47,7 +47,7 @@ import { emptyMeta } from "../../model/empty.ts";
 import { listClaims, putClaim, removeClaims } from "../../records/claims.ts";
 import { checkFirstUse } from "../../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../../records/records.ts";
-import { constrain } from "../../records/run-spec.ts";
+import { constrain } from "../../releases/run-spec.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import { obstacle } from "../backup-plan.ts";
 import { findKit } from "../repository.ts";

@@ -26,8 +26,8 @@ import {
 } from "@swarmkit/spec/local-data";
 import { type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import type { IdSource } from "../../lib/ids.ts";
+import { changeDirectories, recordDirectories } from "../../local-data/directories.ts";
 import { putCopy } from "../../local-data/volume-copies.ts";
-import { changeDirectories, recordDirectories } from "../../records/directories.ts";
 import { isDrill } from "../../records/drill.ts";
 import { recordDataNode } from "../../records/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";

@@ -12,7 +12,7 @@ import { isEqual } from "../../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../../lib/outcome.ts";
 import { findClaim, findRemovedAt, listClaims } from "../../records/claims.ts";
 import { findRecord } from "../../records/records.ts";
-import { findRevisedAt } from "../../records/revisions.ts";
+import { findRevisedAt } from "../../releases/revisions.ts";
 import type { ReadView } from "../../store/types.ts";
 import { obstacle } from "../backup-plan.ts";
 import { findStatus } from "../backup-status.ts";

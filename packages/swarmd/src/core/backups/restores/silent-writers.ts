@@ -4,7 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { adviseAcceptance } from "@swarmkit/spec/admission";
 import { isFenced } from "@swarmkit/spec/fencing";
 import { findSilentWriters, mountsData } from "@swarmkit/spec/local-data-operations";
-import { holdsLease } from "../../records/slot-leases.ts";
+import { holdsLease } from "../../local-data/slot-leases.ts";
 import type { Review } from "../project-directory.ts";
 import type { Load, RestoreRequest } from "./restore-types.ts";
 

@@ -44,10 +44,10 @@ import {
   slotRecords,
 } from "@swarmkit/spec/local-data";
 import { hasStopped, unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
+import { forgetScratchDirectories, recordDirectories } from "../../local-data/directories.ts";
 import { expandPaths } from "../../local-data/templated-paths.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { hasMounts } from "../../model/volume-sources.ts";
-import { forgetScratchDirectories, recordDirectories } from "../../records/directories.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
 import { changesReplaceAfter, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";

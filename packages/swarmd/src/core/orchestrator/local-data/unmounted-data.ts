@@ -23,8 +23,8 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { cacheByIdentity, findResources } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
 import { fromTimestamp } from "../../lib/time.ts";
+import { releaseHomeVolumes } from "../../local-data/directories.ts";
 import { releaseLaterImages } from "../../local-data/later-images.ts";
-import { releaseHomeVolumes } from "../../records/directories.ts";
 import { changeRecord, findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 

@@ -20,7 +20,7 @@ import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { isRecovering, lacksStackData } from "../../local-data/restore-holds.ts";
 import { isDrill } from "../../records/drill.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
-import { activeRunsMax, isRunActive, listRuns, startRun } from "../../records/runs.ts";
+import { activeRunsMax, isRunActive, listRuns, startRun } from "../../releases/runs.ts";
 import type { Batch, WriteTransaction } from "../../store/types.ts";
 import { finishRun, retireRun } from "./tend-runs.ts";
 

@@ -18,10 +18,10 @@ import {
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { IdSource } from "../../lib/ids.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { findHold } from "../../records/holds.ts";
 import { findRecord, listRecords, removeRecord } from "../../records/records.ts";
-import { removeRevisions } from "../../records/revisions.ts";
-import { listRuns } from "../../records/runs.ts";
+import { findHold } from "../../releases/holds.ts";
+import { removeRevisions } from "../../releases/revisions.ts";
+import { listRuns } from "../../releases/runs.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 import { updateService } from "../writes.ts";

@@ -9,10 +9,10 @@ import { type HoldRecord, holdRecords, promoteAfterPolicy } from "@swarmkit/spec
 import { wireTexts } from "@swarmkit/spec/text";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
-import { findCrashedCanaries, findHealthySince } from "../../records/canaries.ts";
-import { findHold, findHoldAfterHook, writeHold } from "../../records/holds.ts";
 import { removeRecord } from "../../records/records.ts";
-import { isRunActive, listRuns, startRun } from "../../records/runs.ts";
+import { findCrashedCanaries, findHealthySince } from "../../releases/canaries.ts";
+import { findHold, findHoldAfterHook, writeHold } from "../../releases/holds.ts";
+import { isRunActive, listRuns, startRun } from "../../releases/runs.ts";
 import type { Batch, WriteTransaction } from "../../store/types.ts";
 import { planUpdate, rollsBack } from "../update/update-plan.ts";
 import { writePaused, writeRolledBack } from "../update/update-status.ts";

@@ -13,8 +13,8 @@ import {
 } from "@swarmkit/spec/releases";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { putRecord, removeRecord } from "../../records/records.ts";
-import { toRetiredSpec } from "../../records/run-spec.ts";
-import { isRunActive, listRuns } from "../../records/runs.ts";
+import { toRetiredSpec } from "../../releases/run-spec.ts";
+import { isRunActive, listRuns } from "../../releases/runs.ts";
 import type { Batch, WriteTransaction } from "../../store/types.ts";
 import { isDone } from "../task-health.ts";
 import { setDesiredState, updateService } from "../writes.ts";

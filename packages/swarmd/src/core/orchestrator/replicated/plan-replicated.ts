@@ -4,7 +4,7 @@ import { isSticky } from "@swarmkit/spec/data-model";
 import { inForce, isPinned } from "@swarmkit/spec/in-force";
 import type { Millis } from "../../lib/time.ts";
 import { listZones } from "../../model/spread-labels.ts";
-import { findHold } from "../../records/holds.ts";
+import { findHold } from "../../releases/holds.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import {

@@ -5,7 +5,7 @@ import { describeRefusedStop } from "@swarmkit/spec/problems";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
-import { holdsLease } from "../../records/slot-leases.ts";
+import { holdsLease } from "../../local-data/slot-leases.ts";
 import { batchChangesMax } from "../../store/limits.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";

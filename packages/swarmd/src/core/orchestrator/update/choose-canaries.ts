@@ -4,7 +4,7 @@ import { isUnrouted } from "@swarmkit/spec/health";
 import { canaryKey } from "@swarmkit/spec/in-force";
 import { countCanaries } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
-import { findHold, writeHold } from "../../records/holds.ts";
+import { findHold, writeHold } from "../../releases/holds.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
 import { judgeNode } from "../node-eligibility.ts";

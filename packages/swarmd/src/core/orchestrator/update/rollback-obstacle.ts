@@ -8,7 +8,7 @@ import { routeKey } from "@swarmkit/spec/gateway";
 import { findSecondWriter } from "../../local-data/second-writers.ts";
 import { taskReferences } from "../../model/task-references.ts";
 import { clusterMounts, isGroup, sourcesOf } from "../../model/volume-sources.ts";
-import { findRouteConflict } from "../../records/gateway.ts";
+import { findRouteConflict } from "../../routes/gateway.ts";
 import { findIngress } from "../../store/find-ingress.ts";
 import { findPortConflict } from "../../store/find-port-conflict.ts";
 import type { ReadView } from "../../store/types.ts";

@@ -14,8 +14,8 @@ import {
   hasSafeUpdates,
 } from "@swarmkit/spec/update-rules";
 import type { Millis } from "../../lib/time.ts";
+import { hasLeases } from "../../local-data/slot-leases.ts";
 import { fixedAttachmentsOf } from "../../model/networks/fixed-addresses.ts";
-import { hasLeases } from "../../records/slot-leases.ts";
 import type { ReadView } from "../../store/types.ts";
 
 /** If the delay is at least the monitor period, monitoring lasts for the delay plus this margin, as in SwarmKit. */

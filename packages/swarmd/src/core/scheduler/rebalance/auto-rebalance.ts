@@ -4,8 +4,8 @@ import { judgeFitness } from "@swarmkit/spec/fitness";
 import { autoRebalancePolicy } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { findRebalanceObstacle, startRebalance } from "../../records/rebalances.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import { findRebalanceObstacle, startRebalance } from "./rebalances.ts";
 
 /** A node that keeps failing must not attract tasks each time it returns. */
 const settlingMs: Millis = 5 * 60_000;

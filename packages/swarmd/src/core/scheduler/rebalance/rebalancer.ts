@@ -6,7 +6,6 @@ import { isUnrouted } from "@swarmkit/spec/health";
 import { moveRecords } from "@swarmkit/spec/local-data";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { findRebalanceObstacle } from "../../records/rebalances.ts";
 import {
   changedKey,
   findRecord,
@@ -18,6 +17,7 @@ import type { Batch, StoreEvent } from "../../store/types.ts";
 import { AutoRebalance } from "./auto-rebalance.ts";
 import { countMisplaced, type Placement } from "./find-move.ts";
 import { concludeRound, requestMoves, roundMsMax } from "./follow-moves.ts";
+import { findRebalanceObstacle } from "./rebalances.ts";
 import { Round } from "./round.ts";
 
 /** Nodes and tasks examined in one step. A search of a large swarm takes several, so that the leader stays responsive. */

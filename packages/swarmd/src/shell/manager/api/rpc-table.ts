@@ -28,6 +28,7 @@ import {
 } from "../../../core/control/networks.ts";
 import { removeNode } from "../../../core/control/node-removal.ts";
 import { getNode, listNodes, updateNode } from "../../../core/control/nodes.ts";
+import { toDebugTemplate } from "../../../core/control/one-off-spec.ts";
 import { debugTask, endOneOff, renewOneOff, runOneOff } from "../../../core/control/one-offs.ts";
 import { rebalance } from "../../../core/control/rebalance.ts";
 import {
@@ -87,7 +88,6 @@ import {
 } from "../../../core/node-groups/requests.ts";
 import { listReceivers, removeReceiver } from "../../../core/notify/receivers.ts";
 import { planOffboarding } from "../../../core/offboarding/offboard.ts";
-import { toDebugTemplate } from "../../../core/records/one-off-spec.ts";
 import { logOut } from "../../../core/users/login.ts";
 import {
   addLoginRule,

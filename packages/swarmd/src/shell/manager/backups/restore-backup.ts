@@ -79,8 +79,8 @@ import {
 } from "../../../core/backups/restores/survivors.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { forgetInnerDirectories } from "../../../core/local-data/directories.ts";
 import { findHeldTask, toHeld } from "../../../core/local-data/restore-holds.ts";
-import { forgetInnerDirectories } from "../../../core/records/directories.ts";
 import { changeRecord, findRecord } from "../../../core/records/records.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";

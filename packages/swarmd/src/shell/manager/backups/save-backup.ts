@@ -36,7 +36,7 @@ import { formatReceipt, orderTree } from "../../../core/backups/trees.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
-import { changeDirectories, describeOtherDirectory } from "../../../core/records/directories.ts";
+import { changeDirectories, describeOtherDirectory } from "../../../core/local-data/directories.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { BackupProgress } from "./backup-progress.ts";
 import { flushRedis } from "./flush-redis.ts";

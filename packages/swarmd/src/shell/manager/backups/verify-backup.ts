@@ -21,7 +21,7 @@ import {
 } from "../../../core/backups/verify-loader.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { scratchPrefix } from "../../../core/local-data/volume-request.ts";
-import { createJob } from "../../../core/records/runs.ts";
+import { createJob } from "../../../core/releases/runs.ts";
 import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { BackupLoader } from "./backup-loader.ts";

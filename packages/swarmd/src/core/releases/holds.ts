@@ -20,8 +20,8 @@ import {
 } from "@swarmkit/spec/releases";
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { findResource, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findResource, putRecord, removeRecord } from "./records.ts";
 
 const canaryLabels = new Set(
   [canaryPolicy, canaryWeightPolicy, promoteAfterPolicy].map(({ label }) => label),

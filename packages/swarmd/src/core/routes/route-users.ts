@@ -3,9 +3,9 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { splitMark } from "@swarmkit/spec/pods";
 import { type Outcome, refuse } from "../lib/outcome.ts";
+import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView } from "../store/types.ts";
 import { parseUsers } from "./htpasswd.ts";
-import { findUserSecret } from "./internal-secrets.ts";
 
 /** `name` is the secret's file name in the container, which stays the same for all versions. The first spec that has it counts. */
 export function findRouteUsers(

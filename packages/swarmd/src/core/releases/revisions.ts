@@ -18,10 +18,16 @@ import {
 import { stackOf } from "@swarmkit/spec/stack";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
 import { barDroppedImages } from "./image-watch.ts";
-import { changeRecord, findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export interface Successor {
   readonly spec: ServiceSpec;

@@ -16,10 +16,10 @@ import {
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { listRecords, putRecord } from "../records/records.ts";
+import { mayRun } from "../records/task-liveness.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { listRecords, putRecord } from "./records.ts";
 import { toCronSpec, toPreDeploySpec } from "./run-spec.ts";
-import { mayRun } from "./task-liveness.ts";
 
 /** Per owner. Bounds a job that allows overlap and takes longer than its interval. */
 export const activeRunsMax = 20;

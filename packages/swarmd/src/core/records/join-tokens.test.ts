@@ -4,12 +4,12 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
+import { requestCertificate } from "../ca/certificates.ts";
+import { formatJoinToken, parseJoinToken } from "../ca/join-token.ts";
+import { JoinTokenReaper } from "../ca/join-token-reaper.ts";
 import { nextJoinTokens } from "../control/cluster-update.ts";
 import { issueJoinToken, listJoinTokens, revokeJoinToken } from "../control/expiring-tokens.ts";
-import { joinTokensMax } from "../records/join-tokens.ts";
-import { requestCertificate } from "./certificates.ts";
-import { formatJoinToken, parseJoinToken } from "./join-token.ts";
-import { JoinTokenReaper } from "./join-token-reaper.ts";
+import { joinTokensMax } from "./join-tokens.ts";
 
 const hourMs = 3_600_000;
 

@@ -19,8 +19,8 @@ import {
 } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findCluster } from "@swarmkit/spec/swarm-state";
+import { findRecord, findResources, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, findResources, putRecord, removeRecord } from "./records.ts";
 
 const rememberedMax = 50;
 const removedServicesMax = 500;

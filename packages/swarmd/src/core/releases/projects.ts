@@ -6,8 +6,12 @@ import { escapeKey } from "@swarmkit/spec/records";
 import { stackRecords } from "@swarmkit/spec/releases";
 import { keyOf } from "@swarmkit/spec/swarm-state";
 import type { Millis } from "../lib/time.ts";
+import {
+  putInternalSecret,
+  readInternalSecret,
+  removeInternalSecret,
+} from "../records/internal-secrets.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { putInternalSecret, readInternalSecret, removeInternalSecret } from "./internal-secrets.ts";
 
 /** Who wrote a part of a project. */
 export interface Stamp {

@@ -11,8 +11,8 @@ import {
 } from "@swarmkit/spec/deployments";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
+import { putInternalSecret } from "../records/internal-secrets.ts";
 import type { WriteTransaction } from "../store/types.ts";
-import { putInternalSecret } from "./internal-secrets.ts";
 
 /** For each secret or variable. */
 export const replacedValuesMax = 10;

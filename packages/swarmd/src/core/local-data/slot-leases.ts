@@ -9,9 +9,9 @@ import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
 import { newTask } from "../model/new-task.ts";
+import { findResource, findResources, listRecords, putRecord } from "../records/records.ts";
+import { mayRun } from "../records/task-liveness.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findResource, findResources, listRecords, putRecord } from "./records.ts";
-import { mayRun } from "./task-liveness.ts";
 
 /** How much faster the leader's clock may run than a node's. */
 const clockRateRatioMax = 1.1;

@@ -26,8 +26,8 @@ import {
 import { inForce } from "@swarmkit/spec/in-force";
 import { parseMessage } from "@swarmkit/spec/records";
 import { compareTimestamps } from "../lib/time.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, putRecord } from "./records.ts";
 import { findRouteUsers } from "./route-users.ts";
 
 export interface OwnedRoute extends Route {

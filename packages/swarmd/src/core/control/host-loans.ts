@@ -3,8 +3,8 @@ import type { Resource } from "@swarmkit/proto/types";
 import { findObstacle, formatLoan, listLoans, loansMax, readLoan } from "@swarmkit/spec/loans";
 import { claimRecords } from "@swarmkit/spec/records";
 import { type Refusal, refuse } from "../lib/outcome.ts";
+import { checkFirstUse } from "../records/manager-support.ts";
 import type { ReadView } from "../store/types.ts";
-import { checkFirstUse } from "./manager-support.ts";
 
 /** Returns undefined for any other record. */
 export function checkNewLoan(view: ReadView, resource: Resource): Refusal | undefined {

@@ -10,7 +10,7 @@ import { type Labels, labelPrefix, serviceMarkers } from "@swarmkit/spec/labels"
 import { featureConstraint } from "@swarmkit/spec/policies";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { emptyAnnotations, emptyContainer } from "../model/empty.ts";
-import { constrain } from "./run-spec.ts";
+import { constrain } from "../releases/run-spec.ts";
 
 /** Returns a service that has only the debug image, from which the job is derived as from any other. */
 export function toDebugTemplate({ image, registryAuth }: DebugTaskRequest): ServiceSpec {

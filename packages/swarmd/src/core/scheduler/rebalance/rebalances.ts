@@ -5,8 +5,8 @@ import { findHomeOf } from "@swarmkit/spec/directories";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
 import { localVolumesObstacle, newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
-import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, putRecord } from "./records.ts";
+import { findRecord, putRecord } from "../../records/records.ts";
+import type { ReadView, WriteTransaction } from "../../store/types.ts";
 
 /** Returns why the service cannot be rebalanced, as a clause. */
 export function findRebalanceObstacle(service: Service, view?: ReadView): string | undefined {

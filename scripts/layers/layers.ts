@@ -1,34 +1,10 @@
 // The complete rules for imports between layers. ARCHITECTURE.md summarizes them, and a tidy test checks the summary.
 
-/** A layer and the modules that it may import from outside itself. */
-export interface Layer {
-  readonly path: string;
-  readonly mayImport: readonly string[];
-  /** Modules from which only types may be imported. */
-  readonly mayImportTypes?: readonly string[];
-}
+import { type Layer, spec, wireTypes } from "./layer.ts";
+import { swarmctlLayers } from "./swarmctl.ts";
 
 export const core = "packages/swarmd/src/core";
 export const shell = "packages/swarmd/src/shell";
-export const swarmctl = "packages/swarmctl/src";
-/** swarmctl's top-level directories, lowest first. Whatever its layer allows, none imports a later one. */
-export const swarmctlOrder: readonly string[] = [
-  "base",
-  "format",
-  "view-model",
-  "local",
-  "client",
-  "operations",
-  "stack",
-  "cli",
-  "ui",
-  "hosts",
-  "commands",
-  "main.ts",
-];
-const remoteAccess = ["client/oidc", "client/ssh", "client/failover", "client/contexts"];
-const spec = "@swarmkit/spec";
-const wireTypes = ["@swarmkit/proto/types"];
 
 /** Lower layers that every core component may import. Components do not import their siblings by default. */
 const below = [
@@ -36,6 +12,8 @@ const below = [
   `${core}/model`,
   `${core}/store`,
   `${core}/records`,
+  `${core}/releases`,
+  `${core}/routes`,
   `${core}/local-data`,
   spec,
 ];
@@ -51,34 +29,13 @@ function component(name: string, ...more: readonly string[]): Layer {
   };
 }
 
-/** A directory of swarmctl that uses no Node API. */
-function pure(name: string, ...lower: readonly string[]): Layer {
-  const mayImport = [spec, ...lower.map((other) => `${swarmctl}/${other}`)];
-  return { path: `${swarmctl}/${name}`, mayImport, mayImportTypes: wireTypes };
-}
-
-/** A directory of swarmctl that may use Node and the pure directories. */
-function cli(name: string, ...lower: readonly string[]): Layer {
-  const layer = pure(name, "base", "base/parse", "format", "view-model", ...lower);
-  return withPackage(layer, "@swarmkit/proto", "node:");
-}
-
-/** A directory of swarmctl that builds on the operations. */
-function feature(name: string, ...lower: readonly string[]): Layer {
-  return cli(
-    name,
-    "operations/diff",
-    "client",
-    "operations/command",
-    "operations/history",
-    "operations/rollout",
-    "operations",
-    ...lower,
-  );
-}
-
-function withPackage(layer: Layer, ...packages: readonly string[]): Layer {
-  return { ...layer, mayImport: [...layer.mayImport, ...packages] };
+/** A lower layer that reads and writes the store for several components. */
+function overStore(name: string, ...lower: readonly string[]): Layer {
+  return {
+    path: `${core}/${name}`,
+    mayImport: [`${core}/lib`, `${core}/model`, `${core}/store`, spec, ...lower],
+    mayImportTypes: wireTypes,
+  };
 }
 
 /** A file belongs to the innermost layer that contains it. */
@@ -108,11 +65,9 @@ export const layers: readonly Layer[] = [
     mayImport: [`${core}/lib`, `${core}/model`, spec, "sorted-btree"],
     mayImportTypes: wireTypes,
   },
-  {
-    path: `${core}/records`,
-    mayImport: [`${core}/lib`, `${core}/model`, `${core}/store`, spec],
-    mayImportTypes: wireTypes,
-  },
+  overStore("records"),
+  overStore("releases", `${core}/records`),
+  overStore("routes", `${core}/records`),
   {
     path: `${core}/container`,
     mayImport: [`${core}/lib`, `${core}/model`, spec],
@@ -411,89 +366,5 @@ export const layers: readonly Layer[] = [
     path: "packages/swarmd/src/testing",
     mayImport: [core, shell, "@swarmkit/proto", "@swarmkit/raft", "node:"],
   },
-  // swarmctl's layers, lowest first.
-  pure("base"),
-  pure("base/parse"),
-  pure("format"),
-  pure("cli/filters", "base/parse", "format"),
-  withPackage(pure("operations/rollout", "base", "format"), "node:util"),
-  pure("view-model", "base", "format"),
-  withPackage(pure("ui/top", "base/parse", "format", "view-model"), "string-width"),
-  pure("ui/web/protocol", "view-model"),
-  cli("local"),
-  withPackage(pure("ui/web/server", "view-model", "local", "ui/web/protocol"), "node:", "ws"),
-  withPackage(
-    pure("ui/web/page", "base/parse", "format", "view-model", "ui/web/protocol"),
-    "@codemirror",
-    "@lezer/highlight",
-    "@tanstack/react-virtual",
-    "@xterm",
-    "anser",
-    "react",
-    "react-dom",
-    "uplot",
-  ),
-  cli("operations/diff"),
-  cli("client"),
-  withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
-  withPackage(cli("client/oidc", "client"), "openid-client"),
-  cli("client/ssh", "client"),
-  cli("client/failover", "client", "client/ssh"),
-  cli("client/contexts", "client", "local", "client/ssh", "client/failover"),
-  cli("operations/command", "client", "local", "client/ssh", "client/contexts"),
-  cli("operations/history", "operations/diff", "client", "operations/command"),
-  cli(
-    "operations",
-    "operations/diff",
-    "client",
-    "operations/command",
-    "operations/history",
-    "operations/rollout",
-  ),
-  feature("cli/flags"),
-  feature("cli/print", "cli/filters", "cli/flags"),
-  feature("operations/gateway"),
-  feature("operations/images", "local"),
-  withPackage(feature("stack", "local", "operations/images"), "node-diff3"),
-  feature("cli/service-settings", "cli/flags", "stack"),
-  feature("ui/session", ...remoteAccess, "cli/flags", "stack", "cli/service-settings"),
-  feature("hosts/facts", "client/ssh"),
-  feature("hosts/doctor", "client/ssh", "hosts/facts", "stack"),
-  feature(
-    "hosts",
-    "local",
-    "client/ssh",
-    "client/contexts",
-    "stack",
-    "hosts/facts",
-    "hosts/doctor",
-  ),
-  feature(
-    "commands",
-    "local",
-    ...remoteAccess,
-    "cli/flags",
-    "cli/filters",
-    "cli/print",
-    "operations/gateway",
-    "operations/images",
-    "stack",
-    "cli/service-settings",
-    "ui/session",
-    "hosts/facts",
-    "hosts/doctor",
-    "hosts",
-  ),
-  feature("commands/program/completion", "client/contexts", "stack", "commands"),
-  withPackage(
-    feature(
-      "commands/program",
-      "local",
-      "client/contexts",
-      "commands",
-      "commands/program/completion",
-    ),
-    "commander",
-  ),
-  { path: `${swarmctl}/main.ts`, mayImport: [swarmctl, "node:"] },
+  ...swarmctlLayers,
 ];

@@ -9,10 +9,10 @@ import {
 } from "@swarmkit/spec/gateway";
 import { claimRecords } from "@swarmkit/spec/records";
 import { stackOf } from "@swarmkit/spec/stack";
+import { listClaims } from "../records/claims.ts";
+import { changedKey, listRecords } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
-import { listClaims } from "./claims.ts";
 import type { OwnedRoute } from "./gateway.ts";
-import { changedKey, listRecords } from "./records.ts";
 
 /** `routes` are those in effect. Their own hosts are left out, because every proxy knows them. */
 export function listReservedHosts(

@@ -67,8 +67,6 @@ import { splitMark } from "@swarmkit/spec/pods";
 import { escapeKey } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { changesPerTransactionMax } from "../store/limits.ts";
-import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import {
   changedKey,
   changeRecord,
@@ -76,7 +74,9 @@ import {
   listRecords,
   putRecord,
   removeRecord,
-} from "./records.ts";
+} from "../records/records.ts";
+import { changesPerTransactionMax } from "../store/limits.ts";
+import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 
 /** Returns one outdated directory of the project for each host on which the task must therefore not start. */
 export function listOutdatedDirectories(view: ReadView, task: Task): readonly OldCopy[] {
