@@ -42,7 +42,7 @@ export const areas: Readonly<Record<string, Area>> = {
   orchestration: area(
     `application bad-releases control-api cron-times in-force service-* shop* stack-failures stack-release
      external-scheduler task-why`,
-    core("access control dispatcher leader log-broker orchestrator plan scheduler"),
+    core("access control dispatcher leader log-broker orchestrator plan releases scheduler"),
     shell("manager/api manager/leader manager/services"),
     spec("checks cron placement policies releases"),
     swarmctl("commands/job commands/service operations operations/rollout cli/service-settings"),
@@ -79,7 +79,7 @@ export const areas: Readonly<Record<string, Area>> = {
   gossip: area("dockerd-networks engine-*", core("gossip"), shell("gossip")),
   gateway: area(
     "acme-client gateway* routes shop",
-    core("gateway"),
+    core("gateway routes"),
     shell("manager/gateway worker/network/gateway"),
     spec("gateway"),
     swarmctl("commands/certificate commands/gateway commands/route operations/gateway"),
@@ -101,11 +101,9 @@ export const areas: Readonly<Record<string, Area>> = {
   images: area(
     "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop stack-release signed-*",
     core("image-updates images pull-ahead"),
-    ["docker/image-", "docker/pull-", "agent/pull-ahead-"].map(
-      (name) => `packages/swarmd/src/shell/worker/${name}`,
-    ),
+    ["packages/swarmd/src/shell/worker/agent/pull-ahead-"],
     ["packages/swarmd/src/core/model/pull", "packages/swarmd/src/shell/manager/api/image-"],
-    shell("manager/images manager/registry"),
+    shell("manager/images manager/registry worker/docker/images"),
     spec("images"),
     swarmctl("commands/image operations/images"),
   ),

@@ -3,8 +3,8 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Autoscaler } from "../../packages/swarmd/src/core/autoscale/autoscaler.ts";
-import { BackupSchedule } from "../../packages/swarmd/src/core/backups/backup-schedule.ts";
 import { RepositoryPlanner } from "../../packages/swarmd/src/core/backups/repository-planner.ts";
+import { SnapshotSchedule } from "../../packages/swarmd/src/core/backups/snapshot-schedule.ts";
 import { CertificateOrders } from "../../packages/swarmd/src/core/gateway/certificate-orders.ts";
 import { createComponents } from "../../packages/swarmd/src/core/leader/components.ts";
 import { NodeGroupPlanner } from "../../packages/swarmd/src/core/node-groups/node-group-planner.ts";
@@ -97,7 +97,7 @@ function lead(view, random) {
   };
   const planners = [
     Autoscaler,
-    BackupSchedule,
+    SnapshotSchedule,
     CertificateOrders,
     NodeGroupPlanner,
     Notifier,

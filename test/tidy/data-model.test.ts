@@ -78,7 +78,7 @@ test("only the model and the writers use the records that say where data is", ()
 test("only the model tells a path from a volume by its name", () => {
   const subsystem = /\/(admission|adopt|backups?|local-data|records|scheduler|volume)\/|take-over/;
   expect(findFiles(/\bisPath\b|startsWith\("\/"\)/, subsystem)).toEqual([
-    "spec/local-data/read-model/data.ts",
     "spec/local-data/directories.ts",
+    "spec/local-data/read-model/data.ts",
   ]);
 });

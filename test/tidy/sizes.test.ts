@@ -1,10 +1,12 @@
 // Sizes that no other tool checks. Biome has those of sources and functions.
+import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { readFiles, type SourceFile, stripCommentsAndStrings } from "./repository.ts";
+import { listFiles, readFiles, type SourceFile, stripCommentsAndStrings } from "./repository.ts";
 
 const testLinesMax = 800;
 const transcriptLinesMax = 600;
 const indexLinesMax = 80;
+const directoryFilesMax = 45;
 
 function findTooLong(file: SourceFile, linesMax: number): readonly string[] {
   const lines = file.text.trimEnd().split("\n").length;
@@ -21,6 +23,15 @@ function findMoreThanNames({ path, text }: SourceFile): readonly string[] {
   return rest.trim() === "" ? [] : [`${path}: it may only hold "export { names } from"`];
 }
 
+function findCrowded(paths) {
+  const sources = paths.filter((path) =>
+    /^(packages\/\w+\/src|scripts)\/(?!.*\.test\.).*\.tsx?$/.test(path),
+  );
+  return [...Map.groupBy(sources, dirname)]
+    .filter(([, files]) => files.length > directoryFilesMax)
+    .map(([directory, { length }]) => `${directory}: ${length} files; split it by subject`);
+}
+
 const indexes = readFiles(/^packages\/[^/]+\/src\/(.*\/)?index\.ts$/);
 
 test("no test file is longer than its limit", () => {
@@ -33,6 +44,13 @@ test("no transcript is longer than its limit", () => {
   const files = readFiles(/^packages\/[^/]+\/testdata\/.*\.txt$/);
   expect(files.length).toBeGreaterThan(10);
   expect(files.flatMap((file) => findTooLong(file, transcriptLinesMax))).toEqual([]);
+});
+
+test("no directory has more source files than its limit", () => {
+  expect(findCrowded(listFiles())).toEqual([]);
+  const full = Array.from({ length: directoryFilesMax }, (_, index) => `scripts/${index}.ts`);
+  expect(findCrowded([...full, "scripts/one.test.ts"])).toEqual([]);
+  expect(findCrowded([...full, "scripts/one.ts"])).toHaveLength(1);
 });
 
 test("index files are short and contain only exports", () => {

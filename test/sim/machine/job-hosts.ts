@@ -1,7 +1,7 @@
 // The leader's job planners, each with the simulated counterpart of its I/O.
 
 import { Autoscaler } from "../../../packages/swarmd/src/core/autoscale/autoscaler.ts";
-import { BackupSchedule } from "../../../packages/swarmd/src/core/backups/backup-schedule.ts";
+import { SnapshotSchedule } from "../../../packages/swarmd/src/core/backups/snapshot-schedule.ts";
 import {
   lockDelayMs,
   VolumeManager,
@@ -72,7 +72,7 @@ function createBackupHost(manager: SimManager): AnyJobHost {
   return new JobHost(
     manager,
     "backups",
-    () => new BackupSchedule(),
+    () => new SnapshotSchedule(),
     (_job, run) => {
       const { backups } = options.checks;
       const path = backups.sawStart(manager);

@@ -11,8 +11,8 @@ import type {
   UnusedData,
 } from "@swarmkit/spec/admission";
 import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
-import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
 import { RepositoryPlanner } from "../../../core/backups/repository-planner.ts";
+import { SnapshotSchedule } from "../../../core/backups/snapshot-schedule.ts";
 import { lockDelayMs, VolumeManager } from "../../../core/csi/volume-manager.ts";
 import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import { ImageWatcher } from "../../../core/image-updates/image-watcher.ts";
@@ -62,7 +62,7 @@ import { createSurveyRunner } from "../local-data/survey-paths.ts";
 import { NodeGroupApi } from "../node-groups/node-group-api.ts";
 import { NotifyApi } from "../notify/notify-api.ts";
 import type { ServiceFacts } from "../service-facts.ts";
-import { createBackupSaver } from "../snapshots/scheduled-backups.ts";
+import { createSnapshotSaver } from "../snapshots/scheduled-snapshots.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { JobRunner } from "./job-runner.ts";
 import { performVolumeCall } from "./volume-calls.ts";
@@ -209,8 +209,8 @@ export class LeaderServices implements LeaderService {
       ),
       new JobRunner(
         options,
-        () => new BackupSchedule(),
-        createBackupSaver({ ...options, nodeId, save: () => this.backups.save() }),
+        () => new SnapshotSchedule(),
+        createSnapshotSaver({ ...options, nodeId, save: () => this.backups.save() }),
       ),
       new JobRunner(
         options,

@@ -27,10 +27,10 @@ import { openRaftLog, type RaftLog } from "../raft/raft-log.ts";
 import { readStoredState } from "../raft/stored-state.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { systemWalFiles } from "../raft/wal/wal-files.ts";
-import { pruneBackups } from "./backup-files.ts";
 import { writeBackup } from "./backup-writer.ts";
 import { prepareRestore, type RestoreOptions } from "./restore.ts";
 import { refuseHalfRestore } from "./restore-record.ts";
+import { pruneSnapshots } from "./snapshot-files.ts";
 
 const ids = (): string => formatId(randomBytes(idEntropyBytes));
 const nowMs = Date.now();
@@ -263,7 +263,7 @@ test.each(["its path", "a link"])(
     await prepareRestore({ ...options, file: way === "a link" ? options.file : source });
     for (const latest of later) {
       writeFileSync(latest, "");
-      await pruneBackups(place, 2, latest);
+      await pruneSnapshots(place, 2, latest);
     }
     expect([source, ...later].map(existsSync)).toEqual([true, false, true, true]);
   },

@@ -35,10 +35,10 @@ import { drawRaftId } from "../raft/raft-id.ts";
 import { createRestoredLog } from "../raft/restored-log.ts";
 import { segmentBytesDefault } from "../raft/wal/wal.ts";
 import { systemWalFiles } from "../raft/wal/wal-files.ts";
-import { exemptBackup } from "./backup-files.ts";
 import { type Backup, findFileDigest, readBackup } from "./backup-reader.ts";
 import { issueOwnCertificate } from "./own-authority.ts";
 import { type RestoreRecord, readRestoreRecord, writeRestoreRecord } from "./restore-record.ts";
+import { exemptSnapshot } from "./snapshot-files.ts";
 
 /**
  * Number of log indexes skipped before the first new entry. The lost swarm may have continued after the backup and
@@ -90,7 +90,7 @@ export async function prepareRestore(options: RestoreOptions): Promise<RestoreOu
   const cluster = findCluster(backup, file);
   const identity = makeIdentity(options, cluster);
   // The restored leader saves a backup at once, and retention would then delete this one. It may be on read-only media.
-  await exemptBackup(file, cluster.id).catch((error: unknown) =>
+  await exemptSnapshot(file, cluster.id).catch((error: unknown) =>
     log.warn("cannot exempt the backup from retention; keep a copy of it in another directory", {
       file,
       error: messageOf(error),

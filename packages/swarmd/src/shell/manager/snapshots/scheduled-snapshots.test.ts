@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { beforeEach, expect, test } from "vitest";
-import { BackupSchedule } from "../../../core/backups/backup-schedule.ts";
 import { forkLineage } from "../../../core/backups/lineage.ts";
+import { SnapshotSchedule } from "../../../core/backups/snapshot-schedule.ts";
 import { findRecord } from "../../../core/records/records.ts";
 import type { Batch } from "../../../core/store/types.ts";
 import { aCluster } from "../../../testing/builders.ts";
@@ -12,7 +12,7 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
 import { silentLogger } from "../../base/log.ts";
 import { JobRunner } from "../leader/job-runner.ts";
-import { createBackupSaver } from "./scheduled-backups.ts";
+import { createSnapshotSaver } from "./scheduled-snapshots.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
 
@@ -50,8 +50,13 @@ function startLeader(nodeId: string) {
     if (failure) throw failure;
     yield { data: Buffer.from("state") };
   }
-  const saver = createBackupSaver({ save, backupDirectory: directory, nodeId, log: silentLogger });
-  const schedule = new JobRunner({ store, clock }, () => new BackupSchedule(), saver);
+  const saver = createSnapshotSaver({
+    save,
+    backupDirectory: directory,
+    nodeId,
+    log: silentLogger,
+  });
+  const schedule = new JobRunner({ store, clock }, () => new SnapshotSchedule(), saver);
   schedule.start();
   return schedule;
 }
@@ -108,5 +113,5 @@ test.each([
   harness.patch("cluster", id, { spec });
   harness.change((tx) => forkLineage(tx, { isDrill: true }, 0));
   const world = { committed: harness.view, store: harness.view, now: clock.now() };
-  expect(new BackupSchedule().start(world)).toHaveLength(count);
+  expect(new SnapshotSchedule().start(world)).toHaveLength(count);
 });

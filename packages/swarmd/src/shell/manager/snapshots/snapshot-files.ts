@@ -1,22 +1,22 @@
-// Writes scheduled backups to a directory, and deletes the oldest ones.
+// Writes scheduled snapshots to a directory, and deletes the oldest ones.
 import { mkdir, open, readdir, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { SnapshotChunk } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
 
-export interface BackupPlace {
+export interface SnapshotPlace {
   readonly directory: string;
-  /** Part of the file names, so that swarms can share a directory without deleting each other's backups. */
+  /** Part of the file names, so that swarms can share a directory without deleting each other's snapshots. */
   readonly clusterId: string;
 }
 
-/** A file with this suffix exempts the backup beside it from retention, whichever manager is the leader. */
+/** A file with this suffix exempts the snapshot beside it from retention, whichever manager is the leader. */
 const keepSuffix = ".keep";
 
 /** Returns the file's path. The file appears only when it is complete. */
-export async function saveBackup(
-  { directory, clusterId }: BackupPlace,
+export async function saveSnapshot(
+  { directory, clusterId }: SnapshotPlace,
   chunks: AsyncIterable<SnapshotChunk>,
   now: Millis,
 ): Promise<string> {
@@ -37,8 +37,8 @@ export async function saveBackup(
   return path;
 }
 
-/** Exempts a backup from retention. Does nothing unless the file has the name of a scheduled backup. */
-export async function exemptBackup(file: string, clusterId: string): Promise<void> {
+/** Exempts a snapshot from retention. Does nothing unless the file has the name of a scheduled snapshot. */
+export async function exemptSnapshot(file: string, clusterId: string): Promise<void> {
   const path = await realpath(file);
   if (!isScheduled(basename(path), clusterId)) return;
   await writeFile(`${path}${keepSuffix}`, "", { flag: "a", mode: 0o600 });
@@ -46,11 +46,11 @@ export async function exemptBackup(file: string, clusterId: string): Promise<voi
 }
 
 /**
- * Keeps the newest backups and `latest`, whose name may sort earlier if the clock was set back. Exempt backups are kept
+ * Keeps the newest snapshots and `latest`, whose name may sort earlier if the clock was set back. Exempt snapshots are kept
  * in addition.
  */
-export async function pruneBackups(
-  { directory, clusterId }: BackupPlace,
+export async function pruneSnapshots(
+  { directory, clusterId }: SnapshotPlace,
   keptCount: number,
   latest: string,
 ): Promise<void> {

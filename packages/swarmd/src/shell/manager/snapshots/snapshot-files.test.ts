@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { SnapshotChunk } from "@swarmkit/proto/types";
 import { beforeEach, expect, test } from "vitest";
-import { type BackupPlace, pruneBackups, saveBackup } from "./backup-files.ts";
+import { pruneSnapshots, type SnapshotPlace, saveSnapshot } from "./snapshot-files.ts";
 
-let place: BackupPlace;
+let place: SnapshotPlace;
 
 beforeEach(() => {
   place = { directory: mkdtempSync(join(tmpdir(), "backups-")), clusterId: "c1" };
@@ -17,7 +17,7 @@ async function* chunks(failure?: Error): AsyncGenerator<SnapshotChunk> {
   if (failure) throw failure;
 }
 
-const saveOn = (day: number) => saveBackup(place, chunks(), Date.UTC(2026, 0, day));
+const saveOn = (day: number) => saveSnapshot(place, chunks(), Date.UTC(2026, 0, day));
 const list = () => readdirSync(place.directory).sort();
 
 test("a backup is readable only by its owner", async () => {
@@ -27,7 +27,7 @@ test("a backup is readable only by its owner", async () => {
 });
 
 test("a backup that fails leaves no file", async () => {
-  await expect(saveBackup(place, chunks(new Error("no leader")), 0)).rejects.toThrow("no leader");
+  await expect(saveSnapshot(place, chunks(new Error("no leader")), 0)).rejects.toThrow("no leader");
   expect(list()).toEqual([]);
 });
 
@@ -37,13 +37,13 @@ test("retention removes only this swarm's old and partial backups", async () => 
     writeFileSync(join(place.directory, name), "");
   }
   const paths = [await saveOn(1), await saveOn(2), await saveOn(3)];
-  await pruneBackups(place, 2, paths[2] ?? "");
+  await pruneSnapshots(place, 2, paths[2] ?? "");
   expect(list()).toEqual([...others, ...paths.slice(1).map((path) => basename(path))].sort());
 });
 
 test("the latest backup is kept after the clock was set back", async () => {
   await saveOn(20);
   const latest = await saveOn(1);
-  await pruneBackups(place, 1, latest);
+  await pruneSnapshots(place, 1, latest);
   expect(list()).toEqual([basename(latest)]);
 });

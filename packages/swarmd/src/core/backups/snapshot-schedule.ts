@@ -1,5 +1,5 @@
-// Decides when the leader saves a backup. The time of the latest one is in the store, so a leader change neither
-// repeats nor postpones a backup.
+// Decides when the leader saves a snapshot of the store. The time of the latest one is in the store, so a leader change neither
+// repeats nor postpones a snapshot.
 
 import { type BackupRecord, backupKey, backupRecords, noBackup } from "@swarmkit/spec/local-data";
 import {
@@ -19,7 +19,7 @@ import { checkWriter } from "./lineage.ts";
 /** The minimum time between attempts, which is also the shortest interval that can be configured. */
 const retryDelayMs: Millis = 60_000;
 
-export interface BackupJob {
+export interface SnapshotJob {
   readonly clusterId: string;
   /** Empty for the manager's default directory. */
   readonly directory: string;
@@ -27,9 +27,9 @@ export interface BackupJob {
   readonly savedAt: Millis;
 }
 
-export type BackupResult = Pick<BackupRecord, "nodeId" | "path"> | Pick<BackupRecord, "error">;
+export type SnapshotResult = Pick<BackupRecord, "nodeId" | "path"> | Pick<BackupRecord, "error">;
 
-export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
+export class SnapshotSchedule implements JobPlanner<SnapshotJob, SnapshotResult> {
   #dueAt: Millis | undefined;
   #notBefore: Millis = 0;
   #isSaving = false;
@@ -38,17 +38,17 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     return table === "cluster";
   }
 
-  start(world: JobWorld): readonly BackupJob[] {
+  start(world: JobWorld): readonly SnapshotJob[] {
     return this.tick(world);
   }
 
-  handle(_commit: Commit, world: JobWorld): readonly BackupJob[] {
+  handle(_commit: Commit, world: JobWorld): readonly SnapshotJob[] {
     // The user may have corrected the directory.
     if (findLatest(world.store).error !== "") this.#notBefore = 0;
     return this.tick(world);
   }
 
-  tick({ committed, now, store }: JobWorld): readonly BackupJob[] {
+  tick({ committed, now, store }: JobWorld): readonly SnapshotJob[] {
     this.#dueAt = undefined;
     const cluster = findCluster(committed);
     if (this.#isSaving || cluster === undefined) return [];
@@ -71,8 +71,12 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     return [{ clusterId, directory, keptCount: readPolicy(backupKeepPolicy, spec), savedAt: now }];
   }
 
-  /** A failure keeps the record of the latest backup. */
-  finished({ savedAt }: BackupJob, result: BackupResult, world: JobWorld): readonly BackupJob[] {
+  /** A failure keeps the record of the latest snapshot. */
+  finished(
+    { savedAt }: SnapshotJob,
+    result: SnapshotResult,
+    world: JobWorld,
+  ): readonly SnapshotJob[] {
     const { store } = world;
     const record =
       "error" in result ? { ...findLatest(store), ...result } : { ...result, savedAt, error: "" };

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { aCluster, testEpoch } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { toPolicyLabels } from "../../testing/stateful-world.ts";
-import { BackupSchedule } from "./backup-schedule.ts";
+import { SnapshotSchedule } from "./snapshot-schedule.ts";
 
 /** Returns the first job, and a function that runs a step of the schedule at a time. */
 function start() {
@@ -17,7 +17,7 @@ function start() {
     harness.settle();
     return jobs;
   };
-  const schedule = new BackupSchedule();
+  const schedule = new SnapshotSchedule();
   const [job] = at(testEpoch, (world) => schedule.start(world));
   return { at, job, schedule };
 }
@@ -40,5 +40,5 @@ test("a running backup is not started again when it outlasts the interval", () =
 test("a backup from a leader whose clock was ahead does not postpone the next one", () => {
   const { at, job, schedule } = start();
   at(testEpoch, (world) => schedule.finished(job, { nodeId: "m1", path: "/saved" }, world));
-  expect(at(testEpoch - 1, (world) => new BackupSchedule().start(world))).toHaveLength(1);
+  expect(at(testEpoch - 1, (world) => new SnapshotSchedule().start(world))).toHaveLength(1);
 });
