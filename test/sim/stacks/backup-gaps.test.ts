@@ -109,3 +109,11 @@ test.each([
   expect(hosts.tasks.map(({ id }) => id)).toEqual(ids);
   expect(hosts.host.read("/mnt/x")).toEqual({ file: "later" });
 });
+
+test("one command backs up and verifies several services, each once", async () => {
+  const hosts = await start(["a:/a"], live, ["shop_a"]);
+  hosts.fill(["files"], "saved");
+  await hosts.ctl("service create --name other --volume files:/b --backup-method live app");
+  const output = await hosts.ctl("backup run --verify shop_app other shop_app");
+  expect(output.match(/(?<=^Verified backup \S+ of )\S+/gm)).toEqual(["shop_app", "other"]);
+});

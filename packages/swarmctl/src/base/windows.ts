@@ -6,7 +6,7 @@ export const isWindows: boolean = process.platform === "win32";
 const limits = {
   connection: [
     "on Windows, swarmctl connects only over TLS, not through SSH or a Unix socket",
-    "get a credential from 'swarmctl user add' on a manager that has --listen-users, then run 'swarmctl context create NAME --credential-file FILE' and 'swarmctl context use NAME'",
+    "get a credential from 'swarmctl user add' on a manager that has --listen-users, then run 'swarmctl context create NAME --credential-file FILE --use'",
   ],
   ssh: ["swarmctl cannot use SSH on Windows", "run the command in WSL, or on Linux or macOS"],
   host: ["swarmd does not run on Windows", "run the command on a node of the swarm"],

@@ -30,6 +30,7 @@ const cases: Readonly<Record<string, readonly [Handlers, ...string[]]>> = {
     "backup enable /mnt/backups -o -",
     "backup run",
     "backup run web --detach",
+    "backup run web --verify --detach",
     "backup ls web --quiet",
     "backup restore web",
     "backup restore web --at 2h --detach",

@@ -51,6 +51,8 @@ test("contexts are created, used, shown and removed", async () => {
     "context rm shop",
     "context rm --force shop default",
     "context ls --format json",
+    "context create next --use --host ssh://one",
+    "context show",
   ];
   const transcript = await transcribe(lines, { settingsDir });
   await expect(transcript).toMatchFileSnapshot("../../../testdata/context.txt");

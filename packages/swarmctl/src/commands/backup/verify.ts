@@ -1,10 +1,7 @@
-import { findRecord } from "@swarmkit/proto/records";
-import { newVerification, swarmKey, verificationRecords } from "@swarmkit/spec/backups";
-import { adviseRetry } from "@swarmkit/spec/text";
-import { CliError } from "../../base/errors.ts";
+import { swarmKey } from "@swarmkit/spec/backups";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { serviceName } from "../../format/names.ts";
-import { awaitJob } from "../../operations/backups/await-jobs.ts";
+import { awaitVerification } from "../../operations/backups/await-verification.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 
@@ -31,19 +28,6 @@ export const backupVerify: AnyCommand = defineCommand<Flags>({
     const { ticket } = await client.call("VerifyBackup", request);
     if (cancel) return report({ kind: "info", text: "Stopping the verification" });
     if (flags.detach === true) return;
-    const result = await awaitJob(context, "the verification", async () => {
-      const { record = newVerification } =
-        (await findRecord(client, verificationRecords, key)) ?? {};
-      if (record.ticket !== ticket || !record.isRequested) return { result: record };
-      const activity = record.isRunning ? "verifying the backup" : "waiting for its turn";
-      return { lines: [{ text: `${key}: ${activity}` }] };
-    });
-    const why = result.ticket === ticket ? result.requestError : "another verification has begun";
-    const remedy = `the live data is unchanged; ${adviseRetry(why, "run the command again")}`;
-    if (why !== "")
-      throw new CliError("failed", { what: `cannot verify the backup of ${key}`, why, remedy });
-    report({ kind: "info", text: `Verified backup ${result.requestedId} of ${key}` });
-    if (result.requestWarning !== "") report({ kind: "warning", text: result.requestWarning });
-    report([], { write: `${result.requestedId}\n` });
+    report([], { write: `${await awaitVerification(context, key, ticket)}\n` });
   },
 });

@@ -1,3 +1,4 @@
+import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
 /** Environment variables that override the current context. */
@@ -7,10 +8,15 @@ export const contextUse: AnyCommand = defineCommand<object>({
   summary: "Set the current context",
   argument: { name: "context", completes: "context" },
   flags: {},
-  async run({ contexts, environment, tell, write }, { names: [name] }) {
-    await contexts.use(name);
-    write(`${name}\n`);
-    const other = variables.find((variable) => environment[variable]);
-    if (other !== undefined) tell(`Note: $${other} is set and overrides the current context\n`);
-  },
+  run: (context, { names: [name] }) => switchContext(context, name),
 });
+
+export async function switchContext(
+  { contexts, environment, tell, write }: CommandContext,
+  name: string,
+): Promise<void> {
+  await contexts.use(name);
+  write(`${name}\n`);
+  const other = variables.find((variable) => environment[variable]);
+  if (other !== undefined) tell(`Note: $${other} is set and overrides the current context\n`);
+}

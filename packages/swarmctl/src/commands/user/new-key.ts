@@ -70,7 +70,7 @@ export async function issueKey(
     { write: `${credential}\n` },
   );
   const usage =
-    "Set it as $SWARM_CREDENTIAL, or save it with 'swarmctl context create NAME --credential-file FILE'.";
+    "Set it as $SWARM_CREDENTIAL, or save it with 'swarmctl context create NAME --credential-file FILE --use'.";
   context.report({ kind: "info", text: usage }, { tell: `${text}\n${usage}\n` });
 }
 
