@@ -6,7 +6,7 @@ import { TeamHosts } from "./team-hosts.ts";
 const page = readFileSync("docs/how-to/team.md", "utf8");
 const people = { Alice: "alice", Bob: "bob", "The job": "ci" };
 /** These need real hosts or a real connection, and have tests of their own. */
-const unsimulated = /^(up|context|web|route|audit|task exec) /;
+const unsimulated = /^(up|context|web|route|audit|exec|logs) /;
 
 /** The last name in bold before a block says who runs it. */
 function listSteps(): readonly { line: string; by: string | undefined; fails: boolean }[] {
@@ -41,7 +41,7 @@ test("the team deploys ./data without an administrator's key or an .env file", a
 
   const deployments: string[] = [];
   for (const { by, fails, line } of listSteps()) {
-    const isDeployment = line.startsWith("stack deploy");
+    const isDeployment = line.startsWith("deploy");
     if (isDeployment && by !== undefined) release = by;
     const files = { ...toProject(release), ...(by === undefined && ownFiles) };
     const environment = line.startsWith("stack env set") ? { DB_PASSWORD: "second" } : {};
@@ -55,7 +55,6 @@ test("the team deploys ./data without an administrator's key or an .env file", a
   }
 
   expect(deployments).toEqual([
-    "root: web:root DB_PASSWORD=first",
     "alice: web:alice DB_PASSWORD=first",
     "ci: web:ci DB_PASSWORD=first",
     "root: web:ci DB_PASSWORD=second",
