@@ -16,7 +16,7 @@ export const limits = {
   nodeDown: 15,
   /** Replaces `nodeDown` for the leader: an election, and the six heartbeat periods in which nodes must find the winner. */
   leaderDown: 35,
-  /** service-options.md: the default of --restart-delay. */
+  /** cli/service.md: the default of --restart-delay. */
   restartDelay: 5,
   /** deployments.md: the history shows that a deployment was interrupted. */
   interruption: 60,

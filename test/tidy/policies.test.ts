@@ -3,45 +3,32 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { featureTable } from "../../packages/spec/src/features/index.ts";
-import {
-  type LeaderFeature,
-  type Policy,
-  policyTables,
-} from "../../packages/spec/src/policies/index.ts";
+import { type Policy, policyTables } from "../../packages/spec/src/policies/index.ts";
 import { flagName } from "../../packages/swarmctl/src/operations/command/define-command.ts";
 import { readText } from "./repository.ts";
 
 const page = "docs/reference/policies.md";
 const commands: Record<string, string> = {
-  service: "`service create` and `service update`",
-  node: "`node drain`",
-  cluster: "`cluster update`",
+  service: "[`service create` and `service update`](cli/service.md#policies)",
+  node: "[`node drain`](cli/node.md#swarmctl-node-drain)",
+  cluster: "[`cluster update`](cli/cluster.md#swarmctl-cluster-update)",
 };
 
-const purposes: Readonly<Partial<Record<LeaderFeature, string>>> = {
-  stateful: "protects data",
-  "volume-index": "protects data",
-  releases: "controls releases",
-  autoscale: "controls replicas",
-  placement: "restricts placement",
-};
-
-function toRow({ label, flag, type, summary, leaderFeature, modes }: Policy): string {
-  const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
+function toRow({ label, flag, leaderFeature, modes }: Policy): string {
   const notes = [
-    modes && `${modes.join(" and ").replaceAll("Job", "-job")} services only`,
-    leaderFeature && (purposes[leaderFeature] ?? `requires the feature ${leaderFeature}`),
+    modes && `${modes.join(" and ").replaceAll("Job", "-job")} only`,
+    leaderFeature && "needs every manager",
   ];
-  const description = [summary, ...notes.filter(Boolean)].join("; ");
-  return `| \`${label}\` | \`${flagName(flag)}\` | ${value} | ${description} |\n`;
+  const cells = [`\`${label}\``, `\`${flagName(flag)}\``, notes.filter(Boolean).join("; ")];
+  return `| ${cells.join(" | ")} |\n`.replace(/ {2,}/g, " ");
 }
 
 test("docs/reference/policies.md has all policies", async () => {
   const text = readText(page);
   const sections = Object.entries(policyTables).map(
     ([owner, policies]) =>
-      `\n### Policies of a ${owner}\n\nThe flags belong to ${commands[owner]}.\n\n` +
-      `| Label | Flag | Value | Description |\n| --- | --- | --- | --- |\n${policies.map(toRow).join("")}`,
+      `\n### Policies of a ${owner}\n\nFor the values and defaults, see ${commands[owner]}.\n\n` +
+      `| Label | Flag | Restrictions |\n| --- | --- | --- |\n${policies.map(toRow).join("")}`,
   );
   const [byHand] = text.split("\n### Policies of");
   await expect(byHand + sections.join("")).toMatchFileSnapshot(`../../${page}`);

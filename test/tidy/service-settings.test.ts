@@ -1,5 +1,7 @@
-// docs/reference/service-options.md lists every entry of the settings table. Run vitest with -u to regenerate it.
+// docs/reference/service-options.md lists every entry of the settings table, except the policies, which
+// docs/reference/policies.md lists. Run vitest with -u to regenerate it.
 import { expect, test } from "vitest";
+import { policyTopic } from "../../packages/swarmctl/src/cli/service-settings/policies.ts";
 import type {
   Setting,
   Spelling,
@@ -24,17 +26,12 @@ function toRow({ field, spellings }: Setting): string {
   const own = (use: Use): readonly Spelling[] =>
     spellings.filter(({ uses, isSwarmkits }) => uses.includes(use) && isSwarmkits !== true);
   const others = spellings.filter(({ isSwarmkits }) => isSwarmkits);
-  const first = own("create")[0] ?? spellings[0];
-  const cells = [
-    ...[toCell(own("create")), toCell(own("update")), toCell(others)],
-    ...[`\`${field}\``, first?.flag.summary.replaceAll("|", "\\|") ?? ""],
-  ];
+  const cells = [toCell(own("create")), toCell(own("update")), toCell(others), `\`${field}\``];
   return `| ${cells.join(" | ")} |\n`.replace(/ {2,}/g, " ");
 }
 
 function toSection({ heading, settings }: Topic): string {
-  const head =
-    "| Create | Update | SwarmKit flag | Field | Description |\n| --- | --- | --- | --- | --- |\n";
+  const head = "| Create | Update | SwarmKit flag | Field |\n| --- | --- | --- | --- |\n";
   return `\n### ${heading.replace(":", "")}\n\n${head}${settings.map(toRow).join("")}`;
 }
 
@@ -44,5 +41,6 @@ test("docs/reference/service-options.md has all settings", async () => {
   expect(place).toBeGreaterThan(0);
   const next = text.indexOf("\n### ", place);
   const byHand = next === -1 ? text : text.slice(0, next);
-  await expect(byHand + topics.map(toSection).join("")).toMatchFileSnapshot(`../../${page}`);
+  const sections = topics.filter((topic) => topic !== policyTopic).map(toSection);
+  await expect(byHand + sections.join("")).toMatchFileSnapshot(`../../${page}`);
 });
