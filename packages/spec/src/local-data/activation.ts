@@ -18,7 +18,7 @@ export const replacedName: RegExp = /\.replaced-\w+$/;
 export interface Displacement {
   /** A volume's name, a host path, or `SERVICE:PATH` for a container's own files. */
   readonly copyOf: string;
-  /** docs/reference/volumes.md lists the reasons. */
+  /** docs/reference/data-protection.md lists the reasons. */
   readonly reason: string;
   /** Unix milliseconds. */
   readonly atMs: number;
