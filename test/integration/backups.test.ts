@@ -198,7 +198,7 @@ describe.runIf(isPossible)("a project's directory", () => {
         .split(" ")
         .map((it) => (it.startsWith("./") ? pathOf(it) : it));
       if (program === "sudo") execFileSync("env", words);
-      else if (line.startsWith("swarmctl stack deploy")) await deploy(["data:/data"]);
+      else if (line.startsWith("swarmctl deploy")) await deploy(["data:/data"]);
       else await lab.hosts.local.mustCtl(...words);
     }
     expect(await ctl(listTask.replace("db", "notes_web"))).toContain("/right");
