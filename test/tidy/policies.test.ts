@@ -1,8 +1,12 @@
-// docs/reference/policies.md lists every policy, and docs/reference/mixed-versions.md every leader feature. Run vitest
-// with -u to regenerate their tables.
+// docs/reference/policies.md lists every policy, and docs/reference/mixed-versions.md every feature. Run vitest with
+// -u to regenerate their tables.
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
-import { featureTable } from "../../packages/spec/src/features/index.ts";
+import {
+  featureTable,
+  negotiatedFeatureTable,
+  nodeFeatureTable,
+} from "../../packages/spec/src/features/index.ts";
 import { type Policy, policyTables } from "../../packages/spec/src/policies/index.ts";
 import { flagName } from "../../packages/swarmctl/src/operations/command/define-command.ts";
 import { readText } from "./repository.ts";
@@ -34,7 +38,7 @@ test("docs/reference/policies.md has all policies", async () => {
   await expect(byHand + sections.join("")).toMatchFileSnapshot(`../../${page}`);
 });
 
-test("docs/reference/mixed-versions.md has all leader features", async () => {
+test("docs/reference/mixed-versions.md has all features", async () => {
   const path = "docs/reference/mixed-versions.md";
   const verdicts = { warn: "Allowed", consent: "Needs consent", refuse: "Refused" };
   const toCell = (text: string) =>
@@ -49,8 +53,16 @@ test("docs/reference/mixed-versions.md has all leader features", async () => {
     ];
     return `| ${cells.map(toCell).join(" | ")} |\n`;
   });
-  const [before, after] = readText(path).split(/(?<=\| Promotion \|\n.*\n)(?:\|.*\n)+/);
-  await expect(before + rows.join("") + after).toMatchFileSnapshot(`../../${path}`);
+  const nodeRows = [nodeFeatureTable, negotiatedFeatureTable]
+    .flatMap((table) => Object.entries(table))
+    .sort(([, left], [, right]) => left.since.localeCompare(right.since, "en", { numeric: true }))
+    .map(([name, { since, fallback }]) => `| \`${name}\` | ${since} | ${toCell(fallback)} |\n`);
+  const text = readText(path)
+    .replace(/(?<=\| Promotion \|\n.*\n)(?:\|.*\n)+/, () => rows.join(""))
+    .replace(/(?<=\| If a node lacks it \|\n.*\n)(?:\|.*\n)+/, () => nodeRows.join(""));
+  expect(text).toContain(nodeRows.join(""));
+  expect(text).toContain(rows.join(""));
+  await expect(text).toMatchFileSnapshot(`../../${path}`);
 });
 
 test("only the label table spells out the project's label prefix", () => {

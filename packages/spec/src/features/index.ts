@@ -1,4 +1,4 @@
-// What follows if a manager lacks a feature.
+// What follows if a manager or another node lacks a feature.
 
 export { listFeatures } from "../policies/mixed-managers.ts";
 export { featureTable } from "./feature-table.ts";
@@ -8,3 +8,4 @@ export {
   judgeFirstUse,
   judgePromotion,
 } from "./judge-features.ts";
+export { negotiatedFeatureTable, nodeFeatureTable } from "./node-feature-table.ts";

@@ -1,5 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
-import { featureTable, listFeatures } from "@swarmkit/spec/features";
+import { featureTable, listFeatures, negotiatedFeatureTable } from "@swarmkit/spec/features";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { expect, test } from "vitest";
 import { ManualClock } from "../../testing/manual-clock.ts";
@@ -26,17 +26,8 @@ test("a node reports its swarmd version along with the engine's labels", async (
   expect(swarmdVersionOf(getCodec("Node").create({ description }))).toBe(version);
 });
 
-/** Managers need not share these, because whoever uses one asks first, and can do without it. */
-const negotiated = [
-  "usage",
-  "log-search",
-  "admission",
-  "deployments",
-  "backup-trees",
-  "repeatable-activation",
-];
-
-test("every feature that managers must share has a row in the feature table", async () => {
+test("every feature in the features label has a row in exactly one table", async () => {
   const reported = listFeatures({ description: await describeAlpha() });
-  expect(reported.toSorted()).toEqual([...Object.keys(featureTable), ...negotiated].sort());
+  const rows = [featureTable, negotiatedFeatureTable].flatMap(Object.keys);
+  expect(reported.toSorted()).toEqual(rows.toSorted());
 });
