@@ -1,4 +1,4 @@
-// Which requests each fault may fail, and for how long. The source of a bound is "Time bounds" in
+// Which requests each fault may fail, and for how long. The source of a bound is "Time bounds" or "Floating IP" in
 // docs/reference/host-faults.md, unless its comment names another.
 import { floatingIp, type Outage, type RequestKind, requestKinds } from "./requests.ts";
 
