@@ -1,5 +1,5 @@
 // Recognizes the well-known paths and devices that give root on a host. No list can be complete.
-import { containsHome, isWithin } from "../local-data/directories.ts";
+import { containsHome, isWithin, pathsOverlap } from "../local-data/directories.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { type HostUse, isWritableMount } from "./host-uses.ts";
 
@@ -30,7 +30,7 @@ export function givesRoot(state: SwarmState, use: HostUse): boolean {
   if (isWritableMount(use) && containsHome(state, source)) return true;
   if (isWithin(source, removableMedia)) return false;
   const paths = isWritableMount(use) ? [...secretPaths, ...systemPaths] : secretPaths;
-  return paths.some((path) => isWithin(source, path) || isWithin(path, source));
+  return paths.some((path) => pathsOverlap(source, path));
 }
 
 /** Whether the path is, or contains, a whole directory of the system. */

@@ -296,6 +296,10 @@ export function isWithin(path: string, directory: string): boolean {
   return `${path}/`.startsWith(directory.replace(/\/?$/, "/"));
 }
 
+export function pathsOverlap(one: string, other: string): boolean {
+  return isWithin(one, other) || isWithin(other, one);
+}
+
 /** The outermost comes first, and the root directory is not among them. */
 export function listParents(path: string): readonly string[] {
   const segments = path.split("/");

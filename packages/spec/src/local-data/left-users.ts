@@ -4,7 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "../liveness.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { isTerminal } from "../task-state.ts";
-import { type DirectoryRecord, isOnShare, isWithin } from "./directories.ts";
+import { type DirectoryRecord, isOnShare, isWithin, pathsOverlap } from "./directories.ts";
 import { findLabels, protectsPlace } from "./protection.ts";
 import { type Binding, bindingsOf } from "./read-model/bindings.ts";
 import { findNodeOf, isLeftOver, listDirectories } from "./read-model/directory-locator.ts";
@@ -22,7 +22,7 @@ function listRunning(state: SwarmState, path: string, nodeId: string): readonly 
     .filter((it) => !isTerminal(it.status.state) && protectsPlace(state, findLabels(state, it)))
     .flatMap((task) =>
       bindingsOf(state, task)
-        .filter((it) => it.kind === "path" && it.role !== "scratch" && overlaps(it.name, path))
+        .filter((it) => it.kind === "path" && it.role !== "scratch" && pathsOverlap(it.name, path))
         .map((binding) => ({ task, binding })),
     );
 }
@@ -38,11 +38,7 @@ export function listLeftUsers(state: SwarmState, record: DirectoryRecord): reado
     const isWritten = ({ binding }: LeftUser): boolean =>
       listDirectories(state)
         .filter((it) => it.isWritable && it.nodeId === nodeId && !isLeftOver(state, it))
-        .some((it) => isWithin(it.path, path) && overlaps(binding.name, it.path));
+        .some((it) => isWithin(it.path, path) && pathsOverlap(binding.name, it.path));
     return listRunning(state, path, nodeId).filter((it) => !isWritten(it));
   });
-}
-
-function overlaps(one: string, other: string): boolean {
-  return isWithin(one, other) || isWithin(other, one);
 }

@@ -20,6 +20,7 @@ import {
   isOnShare,
   isWithin,
   listParents,
+  pathsOverlap,
   placesWriter,
   toHostName,
 } from "./directories.ts";
@@ -311,7 +312,7 @@ function findOwnCopy(state: SwarmState, task: VolumeUser, binding: Binding): Nod
   const node = state.get("node", findLastNodeId(state, task, binding) ?? "");
   if (node === undefined || binding.isWritable || binding.isUnused) return undefined;
   const isWritten = listDataOn(state, binding.directory?.nodeId ?? node.id).directories.some(
-    (it) => it.isWritable && (isWithin(it.path, binding.name) || isWithin(binding.name, it.path)),
+    (it) => it.isWritable && pathsOverlap(it.path, binding.name),
   );
   // A global writer's record ends with its node's ID, although the host may have rejoined.
   if (!isWritten && listPathSharers(state, binding).length === 0) return undefined;

@@ -9,7 +9,7 @@ import { stopAfterPolicy } from "../policies/container-policies.ts";
 import { isPolicySet } from "../policies/policy.ts";
 import type { SwarmState } from "../swarm-state.ts";
 import { compareTaskStates } from "../task-state.ts";
-import { hostPathOf, isWithin, toHostName } from "./directories.ts";
+import { hostPathOf, pathsOverlap, toHostName } from "./directories.ts";
 import { isRemoteVolume } from "./local-volumes.ts";
 import { findLabels, protectsPlace, roleOf } from "./protection.ts";
 import { bindingsOf } from "./read-model/bindings.ts";
@@ -58,7 +58,7 @@ export function isOfReplica(task: Task, service: string, slot: number): boolean 
 
 /** Whether the task mounts the volume, or a path that overlaps the given one. */
 export function mountsData(task: Task, name: string): boolean {
-  return listMounted(task).some((it) => isWithin(it.name, name) || isWithin(name, it.name));
+  return listMounted(task).some((it) => pathsOverlap(it.name, name));
 }
 
 /** A fenced replacement does not start until the task's lease has expired. */

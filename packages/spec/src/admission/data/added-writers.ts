@@ -6,8 +6,8 @@ import { mayBeRunning } from "../../liveness.ts";
 import {
   findHomeOf,
   hostPathOf,
-  isWithin,
   listParents,
+  pathsOverlap,
   replicasPerNodeMax,
 } from "../../local-data/directories.ts";
 import { isLocalVolume } from "../../local-data/local-volumes.ts";
@@ -288,7 +288,7 @@ function isStranded(spec: ServiceSpec, mount: Mount, proposal: Proposal): boolea
 }
 
 function overlaps(source: string, others: readonly string[]): boolean {
-  return others.some((other) => isWithin(source, other) || isWithin(other, source));
+  return others.some((other) => pathsOverlap(source, other));
 }
 
 /** Returns what the replicas have at a mount. */

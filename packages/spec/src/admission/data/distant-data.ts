@@ -10,7 +10,7 @@ import {
   hostPathOf,
   isDataPath,
   isOnShare,
-  isWithin,
+  pathsOverlap,
   toHostName,
 } from "../../local-data/directories.ts";
 import { listMeantExports } from "../../local-data/exports.ts";
@@ -186,9 +186,7 @@ function listUnownedFiles(
   // Unless a constraint excludes the files, a replica waits for them.
   const home = findHomeOf(state, spec);
   if (!fitsOnOneNode(spec) || (home && (home.paths.includes(path) || !isPinned(spec)))) return [];
-  const used = listDirectories(state).filter(
-    (it) => isWithin(it.path, path) || isWithin(path, it.path),
-  );
+  const used = listDirectories(state).filter((it) => pathsOverlap(it.path, path));
   if (used.some((it) => it.service === spec.annotations.name)) return [];
   const isUsedOn = (id: string): boolean =>
     used.some((it) => it.nodeId === id && it.isWritable && !isLeftOver(state, it));

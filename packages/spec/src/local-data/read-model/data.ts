@@ -2,7 +2,7 @@
 
 import type { Mount } from "@swarmkit/proto/types";
 import { cleanPath } from "../../clean-path.ts";
-import { hostPathOf, isDataPath, isWithin, reachesPath } from "../directories.ts";
+import { hostPathOf, isDataPath, pathsOverlap, reachesPath } from "../directories.ts";
 import { isLocalVolume, localVolumesOf } from "../local-volumes.ts";
 import { slotKey } from "../records.ts";
 import {
@@ -50,8 +50,7 @@ export function overlaps(one: Copy, other: Copy): boolean {
   if (one.kind !== other.kind || !(one.site === other.site || sites.includes(sharedSite)))
     return false;
   if (one.kind !== "path") return one.name === other.name;
-  const [left, right] = [cleanPath(one.name), cleanPath(other.name)];
-  return isWithin(left, right) || isWithin(right, left);
+  return pathsOverlap(cleanPath(one.name), cleanPath(other.name));
 }
 
 /** Whether the mount uses the data, wherever that is. */

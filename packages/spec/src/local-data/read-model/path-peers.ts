@@ -11,6 +11,7 @@ import {
   isOnShare,
   isWithin,
   listParents,
+  pathsOverlap,
 } from "../directories.ts";
 import { findRole } from "../roles.ts";
 import { slotOfService } from "../volume-mounts.ts";
@@ -49,7 +50,7 @@ export function listPathSharers(
   return listPathUsers(state.find("service", { by: "all" })).filter(
     ({ mount, service }) =>
       (isWritable || mount.isWritable) &&
-      (isWithin(name, mount.name) || isWithin(mount.name, name)) &&
+      pathsOverlap(name, mount.name) &&
       findRole(state, slotOfService(service, 1), mount) !== "scratch",
   );
 }

@@ -7,7 +7,7 @@ import { isNodeInvalid } from "../../fitness/judge-fitness.ts";
 import { formatShellLine } from "../../parse/shell-line.ts";
 import { isGlobal } from "../../service-mode.ts";
 import type { SwarmState } from "../../swarm-state.ts";
-import { isOnOwnDisk, isOnShare, isWithin, toHostName } from "../directories.ts";
+import { isOnOwnDisk, isOnShare, isWithin, pathsOverlap, toHostName } from "../directories.ts";
 import { readsOnlyCopy } from "../path-surveys.ts";
 import { protectsData, protectsPlace } from "../protection.ts";
 import { slotOfService } from "../volume-mounts.ts";
@@ -47,7 +47,7 @@ export function listPathUsers(state: SwarmState, path: string, node: Node): read
   return [...replicas, ...globals].flatMap(({ service, user }) =>
     bindingsOf(state, user)
       .filter(({ kind, role }) => kind === "path" && role !== "scratch")
-      .filter(({ name }) => isWithin(name, path) || isWithin(path, name))
+      .filter(({ name }) => pathsOverlap(name, path))
       .filter(({ isWritable }) => isWritable || !isGlobal(service.spec))
       .filter(({ directory }) =>
         directory

@@ -3,7 +3,7 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import type { SwarmState } from "../../swarm-state.ts";
-import { isOnShare, isWithin } from "../directories.ts";
+import { isOnShare, pathsOverlap } from "../directories.ts";
 import { findLabels, protectsData } from "../protection.ts";
 import type { VolumeUser } from "../volume-mounts.ts";
 import { type Binding, bindingsOf } from "./bindings.ts";
@@ -50,7 +50,7 @@ function isLocalWrite({ directory, isWritable, location, role }: Binding): boole
 
 /** A directory that has moved away from the replica's host is the replica's own data. */
 function isApart(own: Binding, other: Binding): boolean {
-  const overlaps = isWithin(other.name, own.name) || isWithin(own.name, other.name);
-  if (!overlaps || !isLocalWrite(other) || other.node === own.node) return false;
+  if (!pathsOverlap(other.name, own.name) || !isLocalWrite(other) || other.node === own.node)
+    return false;
   return !other.directory?.formerHostnames.includes(own.directory?.hostname ?? "");
 }

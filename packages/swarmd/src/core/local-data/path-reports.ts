@@ -15,8 +15,8 @@ import {
   isBelowMount,
   isOnShare,
   isOtherDirectory,
-  isWithin,
   localIdentityPrefix,
+  pathsOverlap,
 } from "@swarmkit/spec/directories";
 import { cacheByIdentity, findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { changeRecord, listRecords } from "../records/records.ts";
@@ -98,7 +98,7 @@ function listFormerHosts(
   if (!isLocal || formerHostnames.includes(shareHostname) || !isProtected(view, record))
     return formerHostnames;
   const isInUse = listDirectories(view)
-    .filter((it) => isWithin(it.path, path) || isWithin(path, it.path))
+    .filter((it) => pathsOverlap(it.path, path))
     .some((it) => isOnShare(it) && !isLeftOver(view, it));
   return isInUse ? formerHostnames : [...formerHostnames, shareHostname];
 }
@@ -112,7 +112,7 @@ function listOutdatedSurveys(
   if (filledPaths.length === 0) return [];
   return [...listRecords(view, surveyRecords)]
     .filter(([, it]) => it.isCurrent && it.empty.includes(nodeId))
-    .filter(([, { path }]) => filledPaths.some((it) => isWithin(it, path) || isWithin(path, it)))
+    .filter(([, { path }]) => filledPaths.some((it) => pathsOverlap(it, path)))
     .map(([key]) => key);
 }
 

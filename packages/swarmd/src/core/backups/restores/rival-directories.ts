@@ -21,8 +21,8 @@ import {
   type DirectoryRecord,
   directoryRecords,
   isOnShare,
-  isWithin,
   listLaterRivals,
+  pathsOverlap,
 } from "@swarmkit/spec/directories";
 import { formatShellLine, nameSome } from "@swarmkit/spec/parse";
 import type { IdSource } from "../../lib/ids.ts";
@@ -54,7 +54,7 @@ function planSearch(view: ReadView, { spec }: Service, name: string): RivalSearc
   // A choice for an enclosing path must not answer the question about this one.
   const rivals = own.flatMap((it) => it.rivalHostnames ?? []);
   const known = listDirectories(view)
-    .filter(({ isWritable, path }) => isWritable && (isWithin(path, name) || isWithin(name, path)))
+    .filter(({ isWritable, path }) => isWritable && pathsOverlap(path, name))
     .flatMap((it) => [it.hostname, ...it.formerHostnames])
     .filter((host) => !rivals.includes(host) || own.some((it) => it.hostname === host));
   const all = view.find("node", { by: "all" });

@@ -2,7 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { roleOf } from "@swarmkit/spec/data-model";
-import { hostPathOf, isDataPath, isWithin } from "@swarmkit/spec/directories";
+import { hostPathOf, isDataPath, isWithin, pathsOverlap } from "@swarmkit/spec/directories";
 import { containerName, isActive } from "@swarmkit/spec/local-data-operations";
 import { wireTexts } from "@swarmkit/spec/text";
 import { readKeepLabel, toRoleAnnotations } from "../../../core/container/keep-volumes.ts";
@@ -61,12 +61,12 @@ async function describeJoin(
   { origin, path, real }: OwnPath,
   source: string,
 ): Promise<string | undefined> {
-  if (overlap(path, source)) return undefined;
+  if (pathsOverlap(path, source)) return undefined;
   const link = wireTexts.linkedWriter.format(path, source);
   const its = await followExisting(disk, source);
-  if (overlap(real, its)) return link;
+  if (pathsOverlap(real, its)) return link;
   // The leader judges the writers of a file server's directories, to which the user can consent.
-  const isBound = !origin.startsWith("//") && overlap(origin, disk.locate(its));
+  const isBound = !origin.startsWith("//") && pathsOverlap(origin, disk.locate(its));
   return isBound ? `a bind mount or ${link}` : undefined;
 }
 
@@ -82,8 +82,4 @@ async function describeVolumeJoin(
   const { device = "", o = "" } = options ?? {};
   const isBind = o.split(",").includes("bind") && isDataPath(device);
   return isBind ? await describeJoin(disk, own, device) : undefined;
-}
-
-function overlap(one: string, other: string): boolean {
-  return isWithin(one, other) || isWithin(other, one);
 }

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { isSupportPath, roleOf } from "@swarmkit/spec/data-model";
-import { isWithin } from "@swarmkit/spec/directories";
+import { pathsOverlap } from "@swarmkit/spec/directories";
 import {
   type ContainerProgram,
   composeLabels,
@@ -98,9 +98,7 @@ function findOverlap(
     .filter((path) => !isSupportPath(path))
     .flatMap((path) => listSources(other, path));
   return guarded.find((path) =>
-    listSources(own, path).some((one) =>
-      theirs.some((it) => isWithin(one, it) || isWithin(it, one)),
-    ),
+    listSources(own, path).some((one) => theirs.some((it) => pathsOverlap(one, it))),
   );
 }
 
