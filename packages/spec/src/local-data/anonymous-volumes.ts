@@ -4,12 +4,12 @@ import type { Mount, Node, Service, ServiceSpec, TaskSpec } from "@swarmkit/prot
 import { isEqual } from "../equal.ts";
 import { isWanted } from "../liveness.ts";
 import { hasPreDeployHook } from "../pods/steps.ts";
-import { isCronJob } from "../policies/cron-policies.ts";
+import { runsAsJob } from "../policies/cron-policies.ts";
 import { listFeatures } from "../policies/mixed-managers.ts";
 import { hasFeature } from "../policies/node-features.ts";
 import { type CopyRecord, isUnusedCopy } from "../records/volume-copies.ts";
 import { ownerIdOf } from "../releases/runs.ts";
-import { isGlobal, isJob } from "../service-mode.ts";
+import { isGlobal } from "../service-mode.ts";
 import { findCluster, type SwarmState } from "../swarm-state.ts";
 import { nodeName } from "../text/names.ts";
 import { isAdoptedMount } from "./compose-projects.ts";
@@ -186,7 +186,7 @@ function isOnlyHooks(state: SwarmState, spec: ServiceSpec, mount: Mount): boolea
 }
 
 export function hasReplicas(spec: ServiceSpec): boolean {
-  const isRun = isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
+  const isRun = runsAsJob(spec) || ownerIdOf(spec) !== undefined;
   return spec.task.container !== undefined && !isRun;
 }
 

@@ -6,6 +6,7 @@ import { parseStoredTimeZone, parseTimeZone } from "../cron/time-zone.ts";
 import { readLabel } from "../labels.ts";
 import { accept, refuse } from "../parse/parsed.ts";
 import { replicasMax } from "../replicas.ts";
+import { isJob } from "../service-mode.ts";
 import { definePolicy, type Labeled, type Policy, type PolicyType, withPolicy } from "./policy.ts";
 import { choiceType, countType, durationOrNever, parseCount } from "./types.ts";
 
@@ -108,6 +109,11 @@ export const cronPolicies: readonly Policy[] = [
 /** Does not parse the expression, which is slow. */
 export function isCronJob({ annotations }: Labeled): boolean {
   return !isNoSchedule(readLabel(annotations.labels, cronPolicy.label) ?? "");
+}
+
+/** Whether the service has runs, and no lasting replicas. */
+export function runsAsJob(spec: ServiceSpec): boolean {
+  return isJob(spec) || isCronJob(spec);
 }
 
 function isNoSchedule(text: string): boolean {

@@ -16,13 +16,12 @@ import { isOnDiskOf, listDirectories } from "../../local-data/read-model/directo
 import { runSameProgram, runSameServer } from "../../local-data/read-model/writers.ts";
 import { slotTemplate } from "../../local-data/volume-mounts.ts";
 import { listWriters, type Writer } from "../../pods/writers.ts";
-import { cronTasksPolicy, isCronJob } from "../../policies/cron-policies.ts";
+import { cronTasksPolicy, isCronJob, runsAsJob } from "../../policies/cron-policies.ts";
 import { mountRolesPolicy } from "../../policies/data-policies.ts";
 import { isPolicySet, readPolicy } from "../../policies/policy.ts";
 import { canaryPolicy } from "../../policies/release-policies.ts";
 import { findInForce } from "../../releases/in-force.ts";
 import { ownerIdOf } from "../../releases/runs.ts";
-import { isJob } from "../../service-mode.ts";
 import { stackOf } from "../../stack/labels.ts";
 import { cacheByIdentity } from "../../swarm-state.ts";
 import { isUpdatePaused, isUpdateUnderWay } from "../../update-state.ts";
@@ -71,7 +70,7 @@ export function findAddedWriters(
 
 /** Jobs, hooks and one-off commands exist to work on a service's data, so only one that runs its program is a risk. */
 function isRun(spec: ServiceSpec): boolean {
-  return isJob(spec) || isCronJob(spec) || ownerIdOf(spec) !== undefined;
+  return runsAsJob(spec) || ownerIdOf(spec) !== undefined;
 }
 
 /** Another stack may have begun to write to the same data since the step's deployment was reviewed. */

@@ -27,7 +27,7 @@ import { adviseOnChoice, adviseOnJobData } from "../../local-data/read-model/pat
 import { runsOnEachNode } from "../../local-data/volume-mounts.ts";
 import { formatShellLine, nameSome } from "../../parse/index.ts";
 import { nameReason } from "../../placement/reasons.ts";
-import { isCronJob } from "../../policies/cron-policies.ts";
+import { runsAsJob } from "../../policies/cron-policies.ts";
 import { isGlobal, isJob } from "../../service-mode.ts";
 import { stackOf } from "../../stack/labels.ts";
 import type { SwarmState } from "../../swarm-state.ts";
@@ -222,10 +222,6 @@ function listSpreadPaths(
 
 function isPinned({ task }: ServiceSpec): boolean {
   return Boolean(task.placement?.constraints.length);
-}
-
-function runsAsJob(spec: ServiceSpec): boolean {
-  return isJob(spec) || isCronJob(spec);
 }
 
 function listNewMounts(state: SwarmState, old: ServiceSpec, spec: ServiceSpec): readonly Mount[] {

@@ -25,13 +25,13 @@ import { readUnfitWait, repairObstacle } from "../../local-data/task-moves.ts";
 import { expandSource } from "../../local-data/templated-sources.ts";
 import { listVolumeMounts, slotOfService } from "../../local-data/volume-mounts.ts";
 import { nameSome } from "../../parse/name-some.ts";
-import { isCronJob } from "../../policies/cron-policies.ts";
+import { runsAsJob } from "../../policies/cron-policies.ts";
 import { moveVolumesPolicy, nodePolicies } from "../../policies/node-policies.ts";
 import { readPolicy } from "../../policies/policy.ts";
 import { placeName } from "../../problems/task-phase.ts";
 import type { CopyRecord } from "../../records/volume-copies.ts";
 import { ownerIdOf } from "../../releases/runs.ts";
-import { isGlobal, isJob } from "../../service-mode.ts";
+import { isGlobal } from "../../service-mode.ts";
 import type { SwarmState } from "../../swarm-state.ts";
 import { nodeName } from "../../text/names.ts";
 import type { Objection, Objections, Proposal, ProposedNode } from "../proposal.ts";
@@ -95,7 +95,7 @@ export function findLeftByDrain(change: ProposedNode, proposal: Proposal): Objec
 function findBoundJobs(node: Node, state: SwarmState): readonly Objection[] {
   return state
     .find("service", { by: "all" })
-    .filter(({ spec }) => (isCronJob(spec) || isJob(spec)) && !isGlobal(spec) && !ownerIdOf(spec))
+    .filter(({ spec }) => runsAsJob(spec) && !isGlobal(spec) && !ownerIdOf(spec))
     .filter(({ spec }) => protectsData(state, spec))
     .filter((job) =>
       bindingsOf(state, slotOfService(job, 0)).some(
@@ -232,7 +232,7 @@ function findUnmovedVolumes(
   const users = [
     ...tasks.filter(({ slot }) => slot > 0),
     ...movable
-      .filter(({ spec }) => isCronJob(spec) || isJob(spec) || spec.replicated?.replicas === 1)
+      .filter(({ spec }) => runsAsJob(spec) || spec.replicated?.replicas === 1)
       .map((service) => slotOfService(service, 1)),
   ];
   // A named volume also takes along the anonymous one whose files it has yet to get.

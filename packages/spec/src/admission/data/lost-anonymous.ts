@@ -19,11 +19,10 @@ import { unmountedKey, unmountedRecords } from "../../local-data/records.ts";
 import { nameSome } from "../../parse/index.ts";
 import { splitMark } from "../../pods/members.ts";
 import { hasPreDeployHook } from "../../pods/steps.ts";
-import { isCronJob } from "../../policies/cron-policies.ts";
+import { runsAsJob } from "../../policies/cron-policies.ts";
 import { mountRolesPolicy, protectDataPolicy } from "../../policies/data-policies.ts";
 import { clusterPolicy } from "../../policies/member-policies.ts";
 import { ownerIdOf } from "../../releases/runs.ts";
-import { isJob } from "../../service-mode.ts";
 import { stackOf } from "../../stack/labels.ts";
 import { findRecord } from "../../swarm-state.ts";
 import { compareTaskStates } from "../../task-state.ts";
@@ -112,7 +111,7 @@ export function findVolumesOfRuns(
   proposal: Proposal,
 ): readonly Objection[] {
   return selectCaused(change, proposal, (spec) =>
-    (isJob(spec) || isCronJob(spec)) && !ownerIdOf(spec) && protectsData(proposal.state, spec)
+    runsAsJob(spec) && !ownerIdOf(spec) && protectsData(proposal.state, spec)
       ? listAnonymous(spec).map((mount) => ({
           reason: `each run of ${change.name} discards its files in the anonymous volume at ${describePath(...splitMark(mount.target))}`,
           remedy: `to keep them, mount a named volume there; if they do not matter, set the label ${mountRolesPolicy.label}=${targetOf(mount)}=scratch`,

@@ -22,9 +22,9 @@ import { meantBy } from "../../local-data/read-model/volume-index.ts";
 import { formatShellLine } from "../../parse/index.ts";
 import { listMembers, splitMark } from "../../pods/members.ts";
 import { programOf } from "../../pods/writers.ts";
-import { isCronJob } from "../../policies/cron-policies.ts";
+import { runsAsJob } from "../../policies/cron-policies.ts";
 import { ownerIdOf } from "../../releases/runs.ts";
-import { isGlobal, isJob } from "../../service-mode.ts";
+import { isGlobal } from "../../service-mode.ts";
 import { stackOf } from "../../stack/labels.ts";
 import type { SwarmState } from "../../swarm-state.ts";
 import { nodeName } from "../../text/names.ts";
@@ -382,7 +382,7 @@ function findOutOfReach(
   if (!node || isGlobal(spec) || proposal.eligibleNodes(spec).has(node)) return undefined;
   if (!proposal.wasEligible(service, node)) return undefined;
   if (binding.role === "shared" && !binding.place?.isRequired) return undefined;
-  if (isJob(spec) || isCronJob(spec))
+  if (runsAsJob(spec))
     return {
       reason: `job ${spec.annotations.name} may no longer run on ${toHostName(node).hostname}, which has its data in ${describeSource(mount)}`,
       remedy: `allow both nodes first, and ${adviseOnJobData(binding)}; then change the constraints`,
