@@ -51,6 +51,7 @@ import {
   mountsOf,
   storageOf,
   targetOf,
+  toDrop,
 } from "./mounted-data.ts";
 import { listOwned, listProposedBindings, listRead, type OwnedData } from "./owned-data.ts";
 import { listHosts } from "./per-node-data.ts";
@@ -243,12 +244,7 @@ export function findDistantData(
   const tied = listTies([...owned, ...listRead(proposal, service)], after, proposal);
   return added.flatMap((mount) => {
     const path = hostPathOf(mount);
-    const risk = {
-      kind: "drop",
-      code: path ? "dropped-directory" : "dropped-volume",
-      place: targetOf(mount),
-      isOnlyRisk: true,
-    } as const;
+    const risk = { ...toDrop(mount), isOnlyRisk: true };
     const atHome = listHomeTies(after, mount, proposal);
     const bound = atHome.length > 0 ? atHome : tied;
     const distant = bound.flatMap(({ node, slot }) => {

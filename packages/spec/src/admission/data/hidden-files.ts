@@ -28,6 +28,7 @@ import {
   sourceAt,
   sourceOf,
   targetOf,
+  toDrop,
 } from "./mounted-data.ts";
 import { isRemoved, listOwned } from "./owned-data.ts";
 import { listPredecessors, toReturn } from "./predecessors.ts";
@@ -150,9 +151,7 @@ export function findHiddenFiles(
     const hosts = (isCertain ? having : selectInUse(silent, covered, proposal)).map(nodeName);
     if (hosts.length === 0) return [];
     return {
-      kind: "drop",
-      code: hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory",
-      place: targetOf(mount),
+      ...toDrop(mount),
       reason: `the new ${file.kind} at ${file.path} hides ${isCertain ? "the" : "any"} file that service ${owner.spec.annotations.name} has there in ${describeSource(mount)} on ${nameSome(hosts)}${isCertain ? "" : ", where the leader cannot look"}`,
       remedy: `${isCertain ? "to keep using that file," : "try again when that node answers, or"} give the ${file.kind} another target; the file stays where it is in any case`,
       isOnlyRisk: true,

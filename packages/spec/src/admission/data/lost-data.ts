@@ -54,6 +54,7 @@ import {
   sourceOf,
   storageOf,
   targetOf,
+  toDrop,
 } from "./mounted-data.ts";
 import { compareServers, findMovedServer } from "./moved-server.ts";
 import {
@@ -122,11 +123,6 @@ function compareWith(
   ];
   // Docker's users remove a service in order to start afresh.
   return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;
-}
-
-function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
-  const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
-  return { kind: "drop", code, place: targetOf(mount) };
 }
 
 /**

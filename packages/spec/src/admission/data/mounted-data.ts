@@ -17,6 +17,7 @@ import { autoscaleOf } from "../../policies/autoscale-policy.ts";
 import { normalizeTarget } from "../../policies/data-policies.ts";
 import { stackOf } from "../../stack/labels.ts";
 import type { SwarmState } from "../../swarm-state.ts";
+import { type DataChange } from "../risks.ts";
 
 export function mountsOf({ task }: ServiceSpec): readonly Mount[] {
   return task.container?.mounts ?? [];
@@ -152,6 +153,11 @@ export function isOnHost(mount: Mount): boolean {
 /** A volume with `o: bind` has the same files under any name. */
 export function storageOf(mount: Mount): string {
   return hostPathOf(mount) || mount.source;
+}
+
+export function toDrop(mount: Mount): Pick<DataChange, "code" | "kind" | "place"> {
+  const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
+  return { kind: "drop", code, place: targetOf(mount) };
 }
 
 export function describeSource(mount: Mount): string {

@@ -21,7 +21,7 @@ import { stackOf } from "../../stack/labels.ts";
 import { nodeName } from "../../text/names.ts";
 import { cachePerProposal, type Proposal, type ProposedService } from "../proposal.ts";
 import type { DataChange } from "../risks.ts";
-import { describeSource, isOnHost, mountsOf, storageOf, targetOf } from "./mounted-data.ts";
+import { describeSource, isOnHost, mountsOf, storageOf, targetOf, toDrop } from "./mounted-data.ts";
 import { findUnequalReads } from "./unequal-reads.ts";
 import { areApart, comparedServicesMax } from "./volume-rules.ts";
 
@@ -110,9 +110,8 @@ function findLack(
   const where = having.length > 0 ? nameSome(having.map(nodeName)) : `the node of ${who}`;
   const why = after.global ? `${name} runs on other nodes too` : "its constraints exclude that";
   return {
+    ...toDrop(mount),
     kind: after.global || having.length === 0 ? "split" : "drop",
-    code: hostPathOf(mount) ? "dropped-directory" : "dropped-volume",
-    place: targetOf(mount),
     reason: `${name} would lack what ${who} writes to ${describeSource(mount)}: the files are only on ${where}, and ${why}${silent.length > 0 ? `; the leader cannot look for a copy on ${nameSome(silent.map(nodeName))}` : ""}`,
     remedy: `to share them, ${after.global ? "run one replica" : "give the services the same constraints"} or use a network share${mount.readonly ? "" : ", but never for two database servers; to keep their data apart, give each its own"}`,
     isOnlyRisk: true,

@@ -12,7 +12,7 @@ import { isUnusedCopy } from "../../records/volume-copies.ts";
 import type { SwarmState } from "../../swarm-state.ts";
 import type { Proposal, ProposedService } from "../proposal.ts";
 import type { DataChange } from "../risks.ts";
-import { describeSource, listLastingMounts, mayLoseData, targetOf } from "./mounted-data.ts";
+import { describeSource, listLastingMounts, mayLoseData, toDrop } from "./mounted-data.ts";
 
 /** `old` is the service itself, or one that it replaces. */
 export function findLeftCopies(
@@ -31,8 +31,7 @@ export function findLeftCopies(
   const earlier = listLastingMounts(state, old).map(({ source }) => source);
   return listLastingMounts(state, after).flatMap((mount): DataChange | readonly [] => {
     const hosts = earlier.includes(mount.source) ? listHosts(state, old, mount) : [];
-    const code = hostPathOf(mount) === "" ? "dropped-volume" : "dropped-directory";
-    const found = { kind: "drop", code, place: targetOf(mount), isOnlyRisk: true } as const;
+    const found = { ...toDrop(mount), isOnlyRisk: true };
     const left = hosts.filter((it) => allowedBefore.includes(it) && !allowed.includes(it));
     if (hosts.length > countCopiesInUse(after) && left.length < hosts.length)
       return {
