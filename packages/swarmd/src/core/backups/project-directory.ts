@@ -41,10 +41,16 @@ export function reviewProjects(
     };
   });
   // Before a recovery begins, the user has consented to the replacement of every directory that has files.
-  const open =
-    protectsData(view, service.spec) && !restore.isRecovery
-      ? risks.filter(({ risk }) => !restore.acceptedRisks.includes(risk))
-      : [];
+  const needsConsent = protectsData(view, service.spec) && !restore.isRecovery;
+  return reviewSetbacks(risks, (risk) => !needsConsent || restore.acceptedRisks.includes(risk));
+}
+
+/** Reviews a restore that sets back more than the service's own files. */
+export function reviewSetbacks(
+  risks: readonly { readonly risk: string; readonly reason: string }[],
+  isAccepted: (risk: string) => boolean,
+): Review {
+  const open = risks.filter(({ risk }) => !isAccepted(risk));
   const openRisks = [...new Set(open.map(({ risk }) => risk))];
   const reasons = [...new Set(open.map(({ reason }) => reason))];
   const remedy = "to get only some files back, restore into a copy with --as NAME";

@@ -1,7 +1,7 @@
 // A restore replaces a whole volume, even if the service or its dump has only a part of it.
 
 import type { Service } from "@swarmkit/proto/types";
-import { adviseAcceptance, nameRisk } from "@swarmkit/spec/admission";
+import { nameRisk } from "@swarmkit/spec/admission";
 import { savesDump, toContainerPath } from "@swarmkit/spec/backups";
 import {
   type Binding,
@@ -15,7 +15,7 @@ import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { type Outcome, refuse, succeed } from "../../lib/outcome.ts";
 import type { ReadView } from "../../store/types.ts";
 import { escapePattern, listClusters, listDumped, listServerPatterns } from "../dump-mounts.ts";
-import type { Review } from "../project-directory.ts";
+import { type Review, reviewSetbacks } from "../project-directory.ts";
 import { listSavedData, nameData } from "../saved-data.ts";
 import type { Load, RestoreRequest } from "./restore-types.ts";
 
@@ -120,13 +120,5 @@ export function reviewOtherParts(
         reason: `the restore sets back all of volume ${name}, including the files of ${spec.annotations.name}`,
       }));
   });
-  const open = risks.filter(({ risk }) => !restore.acceptedRisks.includes(risk));
-  const openRisks = [...new Set(open.map(({ risk }) => risk))];
-  const reasons = [...new Set(open.map(({ reason }) => reason))];
-  const remedy = "to get only some files back, restore into a copy with --as NAME";
-  return {
-    notes: risks.map(({ reason }) => reason),
-    openRisks,
-    error: [...reasons, remedy, adviseAcceptance(openRisks)].join("; "),
-  };
+  return reviewSetbacks(risks, (risk) => restore.acceptedRisks.includes(risk));
 }
