@@ -10,7 +10,7 @@ import {
   protectsData,
   roleOf,
 } from "@swarmkit/spec/data-model";
-import { isWithin } from "@swarmkit/spec/directories";
+import { isWithin, placeholders } from "@swarmkit/spec/directories";
 import { findVersionFor, inForce } from "@swarmkit/spec/in-force";
 import { type Outcome, refuse, succeed } from "../../lib/outcome.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -28,7 +28,7 @@ export interface DumpedPart {
 }
 
 /** File systems and version control leave these, which is why a server often has a subdirectory. */
-const clutter = ["lost+found", ".snapshot", ".zfs", ".DS_Store", ".gitignore", ".gitkeep", ".keep"];
+const clutter = ["lost+found", ".snapshot", ".zfs", ...placeholders];
 const namedFilesMax = 3;
 
 /** Returns the directories of a volume or path that the service mounts, where `/` is all of it. */

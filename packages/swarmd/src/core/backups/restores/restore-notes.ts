@@ -1,7 +1,12 @@
 // Tells the user what a restore has replaced, where the previous data is, and who else is affected.
 
 import type { BackupEntry, Service } from "@swarmkit/proto/types";
-import type { RestoreRecord, RestoreStep, SlotHost } from "@swarmkit/spec/backups";
+import {
+  type RestoreRecord,
+  type RestoreStep,
+  type SlotHost,
+  toCopyKey,
+} from "@swarmkit/spec/backups";
 import { findHostname, identityRecords } from "@swarmkit/spec/clusters";
 import { type Copy, keyOfSlot, overlaps, sharersOf } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
@@ -32,7 +37,7 @@ export function describeKept({ kept, loadedVolumes, steps }: RestoreRecord): rea
     if (last !== swaps.at(-1) || last.nodeId === "") return [];
     const { hostname, isCertain, name, nodeId } = last;
     const isRestored =
-      loadedVolumes.includes(`${name}/${nodeId}`) || steps.some((it) => isSameCopy(it, last));
+      loadedVolumes.includes(toCopyKey(name, nodeId)) || steps.some((it) => isSameCopy(it, last));
     const verb = !isCertain ? "may have been replaced" : isRestored ? "is" : "was replaced";
     const subject = `volume ${name} ${verb} on ${hostname}`;
     const [first, ...later] = swaps.map((it) =>

@@ -8,6 +8,7 @@ import {
   type RestoreStep,
   restoreRecords,
   statusRecords,
+  toCopyKey,
   toDumpPath,
   toKept,
 } from "@swarmkit/spec/backups";
@@ -174,7 +175,7 @@ export function recordSwap(
   changeRecord(tx, statusRecords, key, { sizes: Object.fromEntries(sizes) });
   const loaded = ofSlot
     .filter((it) => !it.isUnfilled)
-    .flatMap(({ name, users }) => users.map(({ nodeId }) => `${name}/${nodeId}`));
+    .flatMap(({ name, users }) => users.map(({ nodeId }) => toCopyKey(name, nodeId)));
   return { steps, kept, loadedVolumes: [...new Set([...restore.loadedVolumes, ...loaded])] };
 }
 

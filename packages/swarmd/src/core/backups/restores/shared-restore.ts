@@ -2,7 +2,7 @@
 // time of the backup.
 
 import type { BackupEntry } from "@swarmkit/proto/types";
-import { restoreRecords } from "@swarmkit/spec/backups";
+import { restoreRecords, toCopyKey } from "@swarmkit/spec/backups";
 import type { Binding } from "@swarmkit/spec/data-model";
 import { isOnOwnDisk } from "@swarmkit/spec/directories";
 import { listRecords } from "@swarmkit/spec/swarm-state";
@@ -135,5 +135,5 @@ export function listGuardedPaths(
   return listReplaceable(view, service, slot)
     .filter((data) => mayBeProduction(view, data) && fills.some((it) => it.name === data.name))
     .map(({ name }) => name)
-    .filter((path) => !loaded.includes(`${path}/${nodeId}`));
+    .filter((path) => !loaded.includes(toCopyKey(path, nodeId)));
 }
