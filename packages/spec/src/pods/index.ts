@@ -8,6 +8,7 @@ export {
   markLine,
   withContainer,
 } from "./container-names.ts";
+export { resolvePath } from "./file-targets.ts";
 export { findLeaderNeeds } from "./leader-support.ts";
 export { listMounts } from "./member-mounts.ts";
 export {

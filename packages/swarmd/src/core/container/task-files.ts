@@ -9,7 +9,7 @@ import type {
   SecretReference,
   Task,
 } from "@swarmkit/proto/types";
-import { listMembers, type Member } from "@swarmkit/spec/pods";
+import { listMembers, type Member, resolvePath } from "@swarmkit/spec/pods";
 import {
   countItems,
   expandTemplate,
@@ -108,7 +108,7 @@ function resolveOwnFiles(
 export function secretPathsOf(task: Task): readonly string[] {
   return listMembers(task.spec).flatMap((member) =>
     taskReferences({ ...task, spec: member.spec }).secrets.flatMap(({ file }) =>
-      file === undefined ? [] : [directoryOf(member) + toAbsolute(secretsDirectory, file.name)],
+      file === undefined ? [] : [directoryOf(member) + resolvePath(secretsDirectory, file.name)],
     ),
   );
 }
@@ -126,7 +126,7 @@ function findSource(
   if (object === undefined) {
     return failed(`${name} is not on this node: check that it still exists`);
   }
-  const path = toAbsolute(isSecret ? secretsDirectory : "", file.name);
+  const path = resolvePath(isSecret ? secretsDirectory : "", file.name);
   return parsed({ name, file, path, spec: object.spec, isSecret });
 }
 
@@ -198,13 +198,4 @@ function variableOf(variables: readonly string[]): TemplateFunction {
     }),
   );
   return ([name]) => parsed((typeof name === "string" && values.get(name)) || "");
-}
-
-function toAbsolute(directory: string, name: string): string {
-  const steps: string[] = [];
-  for (const step of (name.startsWith("/") ? name : `${directory}/${name}`).split("/")) {
-    if (step === "..") steps.pop();
-    else if (step !== "" && step !== ".") steps.push(step);
-  }
-  return `/${steps.join("/")}`;
 }
