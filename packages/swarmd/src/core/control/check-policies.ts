@@ -15,8 +15,9 @@ import {
   nodePolicies,
   readPolicy,
 } from "@swarmkit/spec/policies";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import { type Refusal, refuse } from "../lib/outcome.ts";
-import { hasOverlays, hostOf } from "../model/engine-support.ts";
+import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 
 const namedNodesMax = 10;
@@ -66,7 +67,7 @@ function checkEncryption(
   if (!encryptsNetworks(spec) || encryptsNetworks(before)) return undefined;
   const needs = view
     .find("node", { by: "all" })
-    .filter(hasOverlays)
+    .filter(supportsOverlays)
     .flatMap((node) => {
       const need = node.description && findEncryptionNeed(node.description);
       return need === undefined ? [] : [`${hostOf(node)} needs ${need}`];

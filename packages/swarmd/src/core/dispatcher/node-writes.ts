@@ -11,12 +11,12 @@ import {
   tunnelKeyOf,
   withTunnelKey,
 } from "@swarmkit/spec/overlay";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import { findCluster } from "@swarmkit/spec/swarm-state";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { unreportedMessage } from "../local-data/forgotten-copies.ts";
-import { hasOverlays } from "../model/engine-support.ts";
 import { findReplaceAfterMs } from "../records/slot-data.ts";
 import { holdsFixedAddress } from "../records/task-liveness.ts";
 import type { Batch } from "../store/types.ts";
@@ -116,7 +116,8 @@ function changeNode(nodeId: string, store: Batch, change: (node: Node) => Node):
 function keepOverlays(before: Node, description: NodeDescription): NodeDescription {
   const { engine } = description;
   const after = { ...before, description };
-  if (engine === undefined || hasOverlays(after) || !hasOverlays(before)) return description;
+  if (engine === undefined || supportsOverlays(after) || !supportsOverlays(before))
+    return description;
   const isStarting =
     [before, after].every((node) => swarmdVersionOf(node) !== "") &&
     readLabel(engine.labels, reportedLabels.executor) !== "process" &&

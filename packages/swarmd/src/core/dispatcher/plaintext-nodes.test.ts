@@ -1,10 +1,10 @@
 import { networkHindranceOf } from "@swarmkit/spec/overlay";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
 import { expect, test } from "vitest";
 import { aCluster, aNode } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
-import { hasOverlays } from "../model/engine-support.ts";
 
 const encrypting = aCluster({
   spec: { annotations: { name: "default", labels: { "swarmkit.ts.encrypt-networks": "true" } } },
@@ -43,7 +43,7 @@ function join(labels) {
 
 test("a current node with WireGuard is accepted before and after the policy is set", () => {
   expect(enable({ ...current, ...key }).ok).toBe(true);
-  expect(hasOverlays(join({ ...current, ...key }).register())).toBe(true);
+  expect(supportsOverlays(join({ ...current, ...key }).register())).toBe(true);
 });
 
 test.each(kinds)("a node with %s prevents the policy", (_, labels, need) => {
@@ -55,12 +55,12 @@ test.each(kinds)(
   (_, labels, need) => {
     const { world, register } = join(labels);
     const excluded = register();
-    expect(hasOverlays(excluded)).toBe(false);
+    expect(supportsOverlays(excluded)).toBe(false);
     expect(networkHindranceOf(excluded.description.engine)).toContain(need);
     world.take();
     world.harness.patch("cluster", "cluster-1", { spec: aCluster().spec });
     expect(world.take()).toMatchObject([{ kind: "close" }]);
-    expect(hasOverlays(register())).toBe(true);
+    expect(supportsOverlays(register())).toBe(true);
   },
 );
 
@@ -91,6 +91,6 @@ test.each([
     const { register } = join({ ...labels, ...key });
     register();
     const { description } = aNode({ description: { engine: { labels: { ...labels, ...more } } } });
-    expect(hasOverlays(register(description))).toBe(keepsThem);
+    expect(supportsOverlays(register(description))).toBe(keepsThem);
   },
 );

@@ -2,8 +2,9 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText, nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { hasEngine, hasOverlays, hostOf, knowsStandalone } from "../model/engine-support.ts";
+import { hasEngine, hostOf, knowsStandalone } from "../model/engine-support.ts";
 import type { FieldVersion } from "./read-fields.ts";
 import type { NodeUsage } from "./store-usage.ts";
 
@@ -166,7 +167,7 @@ function whyUnsuitable(
   { needsOverlay, newestField, reservedBytes }: ContainerNeeds,
   usage: NodeUsage | undefined,
 ): string | undefined {
-  if (needsOverlay && !hasOverlays(node)) return "does not support overlay networks";
+  if (needsOverlay && !supportsOverlays(node)) return "does not support overlay networks";
   const { description } = node;
   const engineVersion = description?.engine?.engineVersion ?? "";
   const release = engineReleases[newestField?.since ?? 0] ?? 0;

@@ -1,6 +1,5 @@
 // What the Docker API can do with a node's engine.
 import type { Node } from "@swarmkit/proto/types";
-import { overlayDriver } from "@swarmkit/spec";
 import { hostFaultsOf, isEngineFault } from "@swarmkit/spec/fitness";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
@@ -38,11 +37,6 @@ export function proxiesEngine(node: Node): boolean {
 
 export function knowsStandalone({ description }: Node): boolean {
   return Object.hasOwn(description?.engine?.labels ?? {}, standaloneLabel);
-}
-
-export function hasOverlays({ description }: Node): boolean {
-  const plugins = description?.engine?.plugins ?? [];
-  return plugins.some(({ name, type }) => type === "Network" && name === overlayDriver);
 }
 
 export function hostOf({ description, id }: Node): string {

@@ -11,7 +11,7 @@ import {
   takenPortsOf,
 } from "@swarmkit/spec/overlay";
 import { isSamePort, loopbackPortsPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
-import { hasOverlays } from "../model/engine-support.ts";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView } from "../store/types.ts";
 
@@ -38,7 +38,7 @@ export function findHosts(view: ReadView): ReadonlyMap<string, Host> {
     const address = advertisedAddressOf(node);
     if (!isUp(node) || isBehindNat(node) || parseAddress(address) === undefined) continue;
     const isOnIngress = node.attachments.some(({ network }) => network?.id === ingressId);
-    const servesMesh = isOnIngress && hasOverlays(node);
+    const servesMesh = isOnIngress && supportsOverlays(node);
     const isAvoided = node.spec.availability === "DRAIN" || judgeFitness(node).routing !== "open";
     const takenPorts = takenPortsOf(node.description?.engine);
     hosts.set(node.id, { nodeId: node.id, address, isAvoided, servesMesh, takenPorts });

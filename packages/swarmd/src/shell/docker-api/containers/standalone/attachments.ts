@@ -7,8 +7,9 @@ import {
   attachedNetworkId,
   isContainerAttachment,
 } from "@swarmkit/spec/container-attachment";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import type { Millis } from "../../../../core/lib/time.ts";
-import { hasOverlays, hostOf } from "../../../../core/model/engine-support.ts";
+import { hostOf } from "../../../../core/model/engine-support.ts";
 import { ApiProblem, toProblem } from "../../http/api-problem.ts";
 import { unlessMissing } from "../../swarm/find-object.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
@@ -114,7 +115,7 @@ export async function awaitNames(
   { containerId, node }: ContainerOnNode,
   taskIds: readonly string[],
 ): Promise<void> {
-  if (taskIds.length === 0 || !hasOverlays(node)) return;
+  if (taskIds.length === 0 || !supportsOverlays(node)) return;
   const done = new AbortController();
   const signals = [engines.call.signal, done.signal, AbortSignal.timeout(namesMsMax)];
   const waiting = engines.with({ signal: AbortSignal.any(signals) });
