@@ -2,7 +2,7 @@
 // task has had that data. Any other volume becomes an old copy.
 
 import type { LastMounts, Service, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { isOnNode, isWanted } from "@swarmkit/spec";
 import {
   findCopy,
   listDataOn,
@@ -23,12 +23,12 @@ import { slotOfService } from "@swarmkit/spec/local-data";
 import { unmountedKey, unmountedRecords } from "@swarmkit/spec/local-data-operations";
 import { programOf } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
-import { readRevisionSpec, revisionRecords } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { findResources, keyOf } from "@swarmkit/spec/swarm-state";
 import { toMs, wireTexts } from "@swarmkit/spec/text";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { findRecord, putRecord } from "../records/records.ts";
+import { listRevisions } from "../releases/image-watch.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordDirectories } from "./directories.ts";
 
@@ -121,9 +121,7 @@ export function listSlotTasks(
 
 /** The slot may have started while the node was away. */
 export function listStale(view: ReadView, data: Forgotten, nodeId: string): readonly Task[] {
-  return listSlotTasks(view, data, nodeId)
-    .filter((it) => isWanted(it) && !isTerminal(it.status.state))
-    .filter(({ status }) => compareTaskStates(status.state, "ASSIGNED") >= 0);
+  return listSlotTasks(view, data, nodeId).filter((it) => isWanted(it) && isOnNode(it));
 }
 
 /**
@@ -201,9 +199,7 @@ function followsKnownTask(
 function isNewPath(view: ReadView, data: Forgotten, createdAt: Millis): boolean {
   const { name, service } = data;
   if (toData(name).kind !== "path" || findRecord(view, unmountedRecords, toKey(data))) return false;
-  const history = findResources(view, revisionRecords, `${service.id}/`)
-    .map((it) => ({ ...revisionRecords.read(it), spec: readRevisionSpec(it) }))
-    .sort((left, right) => left.number - right.number);
+  const history = listRevisions(view, service.id);
   // The oldest revision may have been kept beyond a gap.
   const isWhole = history.every(({ number }, at) => number === at + 1);
   const since = isWhole ? toMs(service.meta.createdAt) : (history[1]?.nextAt ?? Infinity);
