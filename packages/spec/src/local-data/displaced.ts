@@ -243,8 +243,7 @@ function findOriginal(state: SwarmState, name: string): string {
 }
 
 function changedAt(resource: Resource | undefined): number {
-  const { updatedAt } = resource?.meta ?? {};
-  return updatedAt === undefined ? 0 : toMs(updatedAt);
+  return toMs(resource?.meta.updatedAt);
 }
 
 /** Returns `SERVICE:PATH` for a volume that the user knows only by its path. */

@@ -17,7 +17,7 @@ import { autoscaleOf } from "../../policies/autoscale-policy.ts";
 import { normalizeTarget } from "../../policies/data-policies.ts";
 import { stackOf } from "../../stack/labels.ts";
 import type { SwarmState } from "../../swarm-state.ts";
-import { type DataChange } from "../risks.ts";
+import type { DataChange } from "../risks.ts";
 
 export function mountsOf({ task }: ServiceSpec): readonly Mount[] {
   return task.container?.mounts ?? [];

@@ -106,7 +106,7 @@ function outlives(service: Service, other: Service, proposal: Proposal): boolean
 }
 
 export function createdAt({ meta }: Service): number {
-  return meta.createdAt ? toMs(meta.createdAt) : 0;
+  return toMs(meta.createdAt);
 }
 
 export function removedAt({ id, meta }: Service, { state }: Proposal): number {

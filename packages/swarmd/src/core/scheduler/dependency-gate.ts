@@ -4,8 +4,9 @@ import type { Task } from "@swarmkit/proto/types";
 import { findServiceOf, inForce } from "@swarmkit/spec/in-force";
 import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
+import { toMs } from "@swarmkit/spec/text";
 import { addTo, removeFrom } from "../lib/keyed.ts";
-import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
+import { earliest, type Millis } from "../lib/time.ts";
 import { DependencyGraph } from "../model/dependency-graph.ts";
 import type { Term } from "../store/component.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
@@ -149,10 +150,10 @@ export class DependencyGate {
       const node = view.get("node", nodeId);
       if (node?.status.state !== "READY") return Number.POSITIVE_INFINITY;
       const { updatedAt } = node.meta;
-      const changedAt = updatedAt === undefined ? 0 : fromTimestamp(updatedAt);
+      const changedAt = toMs(updatedAt);
       // The previous leader's clock may have been ahead.
       const heardAt = Math.max(this.#begunAt, changedAt > now ? 0 : changedAt);
-      const toldAt = status.appliedAt === undefined ? 0 : fromTimestamp(status.appliedAt);
+      const toldAt = toMs(status.appliedAt);
       return toldAt >= heardAt && toldAt <= now ? toldAt : heardAt + nodeStatusWaitMs;
     };
   }

@@ -12,8 +12,9 @@ import {
   type MoveRecord,
   moveRecords,
 } from "@swarmkit/spec/local-data";
+import { toMs } from "@swarmkit/spec/text";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
-import { fromTimestamp, type Millis } from "../../lib/time.ts";
+import type { Millis } from "../../lib/time.ts";
 import {
   changedKey,
   findRecord,
@@ -130,7 +131,7 @@ export class Moves {
   /** A drain's failed move is kept for as long as the drain lasts, so that it is not repeated forever. */
   #expire(transaction: WriteTransaction, key: string, move: MoveRecord, now: Millis): void {
     const { updatedAt } = findResource(transaction, moveRecords, key)?.meta ?? {};
-    const expiresAt = (updatedAt === undefined ? 0 : fromTimestamp(updatedAt)) + keptMs;
+    const expiresAt = toMs(updatedAt) + keptMs;
     const isDraining = transaction.get("node", move.sourceId)?.spec.availability === "DRAIN";
     if (move.isDrain && move.phase === "failed") {
       if (isDraining) this.#active.set(key, []);

@@ -5,7 +5,7 @@ import type { BudgetWait } from "@swarmkit/spec/budget-wait";
 import { isClusterMember } from "@swarmkit/spec/clusters";
 import { isUnhealthy } from "@swarmkit/spec/health";
 import { toMs } from "@swarmkit/spec/text";
-import { earliest, fromTimestamp, type Millis } from "../../lib/time.ts";
+import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { Budget } from "../budget.ts";
@@ -112,7 +112,7 @@ export class BudgetGate {
     if (isAwaited || this.stalled.has(slot)) return now;
     const times = findInstanceTasks(store, slot.instance)
       .filter((it) => (it.id === task.id ? isPlaced(it) : !isWanted(it)))
-      .map(({ meta }) => (meta.updatedAt === undefined ? 0 : fromTimestamp(meta.updatedAt)));
+      .map(({ meta }) => toMs(meta.updatedAt));
     return Math.min(now, Math.max(0, ...times));
   }
 

@@ -1,8 +1,8 @@
 // The services of a cluster usually get the same new version. Once it has failed on one, the others must not take it.
 import type { Service } from "@swarmkit/proto/types";
 import { hasUpdateFailed } from "@swarmkit/spec/problems";
-import { wireTexts } from "@swarmkit/spec/text";
-import { fromTimestamp, type Millis } from "../../lib/time.ts";
+import { toMs, wireTexts } from "@swarmkit/spec/text";
+import type { Millis } from "../../lib/time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { listSharers } from "../budget.ts";
 
@@ -12,10 +12,9 @@ export function findFailedPeer(view: ReadView, service: Service, now: Millis): S
   if (startedAt === undefined) return undefined;
   const failed = listSharers(view, service).filter((peer) => {
     const isPaused = peer.updateStatus?.state === "PAUSED";
-    const time = isPaused ? peer.meta.updatedAt : peer.updateStatus?.startedAt;
-    const failedAt = time === undefined ? 0 : fromTimestamp(time);
+    const failedAt = toMs(isPaused ? peer.meta.updatedAt : peer.updateStatus?.startedAt);
     // An earlier leader's clock may have been ahead.
-    return failedAt > fromTimestamp(startedAt) && failedAt <= now && hasUpdateFailed(peer, view);
+    return failedAt > toMs(startedAt) && failedAt <= now && hasUpdateFailed(peer, view);
   });
   // Peers that have given up in turn blame no task.
   return (

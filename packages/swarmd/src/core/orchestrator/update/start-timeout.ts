@@ -3,7 +3,8 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { readProof } from "@swarmkit/spec/proof";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { fromTimestamp, type Millis } from "../../lib/time.ts";
+import { toMs } from "@swarmkit/spec/text";
+import type { Millis } from "../../lib/time.ts";
 import { creationTime } from "../../model/task-time.ts";
 import { isPlaced } from "./task-places.ts";
 
@@ -27,10 +28,9 @@ export class StartTimeout {
    */
   expiresAt(task: Task, service: Service, now: Millis, heldAt: Millis = 0): Millis {
     if (awaitedServicesOf(task).length > 0) this.#heldAt.set(task.id, now);
-    const startedAt = service.updateStatus?.startedAt;
     const since = Math.max(
       creationTime(task),
-      startedAt === undefined ? 0 : fromTimestamp(startedAt),
+      toMs(service.updateStatus?.startedAt),
       this.#heldAt.get(task.id) ?? 0,
       heldAt,
     );
