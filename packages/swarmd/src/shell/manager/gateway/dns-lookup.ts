@@ -7,6 +7,7 @@ import { parseDnsServer } from "../../../core/gateway/dns-settings.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { formatHostPort } from "../../base/net/address.ts";
 import { pause } from "../../base/pause.ts";
 import { AcmeError } from "./acme-http.ts";
 
@@ -165,7 +166,7 @@ export class DnsLookup {
   async #listServers(zone: string): Promise<readonly string[]> {
     const names = (await this.#list((it) => it.resolveNs(zone))).slice(0, nameServersMax);
     const found = await Promise.all(names.map((name) => this.#listAddresses(name)));
-    return [...new Set(found.flat())].sort().map((address) => join(address, 53));
+    return [...new Set(found.flat())].sort().map((host) => formatHostPort({ host, port: 53 }));
   }
 
   /** A name server without an address counts as unreachable. */
@@ -183,7 +184,7 @@ export class DnsLookup {
   #resolve(query: Query): Promise<Answer> {
     const servers = this.#resolvers
       .flatMap((text) => parseDnsServer(text) ?? [])
-      .map(({ address, port }) => join(address, port));
+      .map(({ address, port }) => formatHostPort({ host: address, port }));
     return ask(servers, query).catch((error: unknown) => {
       throw failed(messageOf(error));
     });
@@ -225,10 +226,6 @@ function addressQueries(name: string): readonly Query[] {
 
 function parentOf(name: string): string {
   return name.replace(/^[^.]*\.?/, "");
-}
-
-function join(address: string, port: number): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
 function failed(detail: string): AcmeError {
