@@ -233,7 +233,7 @@ export function selectCaused(
 }
 
 /** Returns the volumes that the service has in common with another, and that one of the two writes to. */
-export function listSharedVolumes(
+function listSharedVolumes(
   spec: ServiceSpec,
   proposal: Proposal,
   countMax: number = Number.POSITIVE_INFINITY,

@@ -147,7 +147,7 @@ export function describeTime(timeMs: number, nowMs: number): string {
   return `${formatRelative(Math.min(timeMs, nowMs), nowMs)} (${utc} UTC)`;
 }
 
-export async function findRestore(
+async function findRestore(
   { client }: CommandContext,
   name: string,
 ): Promise<RestoreRecord | undefined> {

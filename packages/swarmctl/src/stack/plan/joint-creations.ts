@@ -11,7 +11,7 @@ import { groupServices } from "./service-groups.ts";
 /** Each request also writes a few records, and SwarmKit puts at most 200 objects in a Raft entry. */
 export const jointCreationsMax = 32;
 /** A third of a Raft entry, which also has a copy of each service's spec in its history. */
-export const jointBytesMax: number = 512 * 1024;
+const jointBytesMax: number = 512 * 1024;
 
 export interface JointCreations {
   readonly objects: readonly ObjectChange[];

@@ -281,7 +281,7 @@ export function findNetworkId(name: string, { view }: Scope): string {
 }
 
 /** Whether a deployer may see an event of the history. Only its name says whose a removed object was. */
-export function seesEvent(
+function seesEvent(
   scope: Scope,
   { author, kind, name, objectId, ownerId, serviceId, serviceName }: SwarmEvent,
 ): boolean {

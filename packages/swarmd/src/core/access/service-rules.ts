@@ -59,7 +59,7 @@ const defaultCapabilities =
 const priorityLimits = /^(?:nice|rtprio|rttime)$/i;
 
 /** A handler rejects an ID that does not exist. Dry runs and stack revisions also refer to objects by placeholders. */
-export function ownReference(table: "config" | "network" | "secret"): FieldRule<string> {
+function ownReference(table: "config" | "network" | "secret"): FieldRule<string> {
   return (id, place) => {
     const { stack, view } = place;
     const name = readPlaceholderName(table, id);

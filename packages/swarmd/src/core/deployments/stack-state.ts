@@ -24,7 +24,7 @@ import type { ReadView } from "../store/types.ts";
 import { getProject } from "./project-files.ts";
 
 /** A filter may scan every record. */
-export const recordFiltersMax = 16;
+const recordFiltersMax = 16;
 
 type PartRpc =
   | "GetProject"

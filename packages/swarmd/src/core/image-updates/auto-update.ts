@@ -52,7 +52,7 @@ export function findIntervalMs(view: ReadView): Millis {
     : readPolicy(checkImagesPolicy, cluster.spec);
 }
 
-export function listNewerImages({ spec }: Service, { checks }: ImageWatch): readonly NewerImage[] {
+function listNewerImages({ spec }: Service, { checks }: ImageWatch): readonly NewerImage[] {
   return listTrackedImages(spec).flatMap((own) => {
     const latest = checks.find(({ image }) => image === own.image)?.latest;
     return latest && latest !== own.digest ? { ...own, latest } : [];

@@ -30,7 +30,7 @@ import { listImages } from "@swarmkit/spec/pods";
 /** An image that has lost its name to a later push may still be about to be deployed. */
 export const untaggedKeptMs: Millis = 60 * 60_000;
 /** Bounds the size of the store. */
-export const imagesMax = 2000;
+const imagesMax = 2000;
 /** Applies to the images of a deployer's stacks together, and to their names, so that others can still push. */
 export const deployerImagesMax = 500;
 

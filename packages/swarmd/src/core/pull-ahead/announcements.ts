@@ -6,7 +6,7 @@ import type { PlanStep } from "../plan/plan-request.ts";
 import { findRecord } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 
-export const announcedStacksMax = 16;
+const announcedStacksMax = 16;
 
 export interface AnnouncedStep extends PlanStep {
   readonly spec: ServiceSpec;

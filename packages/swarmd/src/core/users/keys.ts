@@ -30,7 +30,7 @@ export type Keys = readonly (readonly [id: string, key: KeyRecord])[];
 
 export const hourMs = 3_600_000;
 /** With `sweptKeysMax`, it keeps the revocation of a user within the 200 changes of a transaction. */
-export const validKeysPerUserMax = 100;
+const validKeysPerUserMax = 100;
 const sweptKeysMax = 50;
 const recordsPerUserMax = 1000;
 const recordsMax = 30_000;

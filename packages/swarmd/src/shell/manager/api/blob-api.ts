@@ -30,7 +30,7 @@ import type { BlobPeers } from "../images/blob-peers.ts";
 /** An upload blocks others of the same blob, and a client behind ssh can vanish without closing its connection. */
 const stallMs = 60_000;
 /** Each transfer holds a few MiB. */
-export const transfersMax = 64;
+const transfersMax = 64;
 const chunkBytes = 64 * 1024;
 
 export interface BlobApiOptions {

@@ -9,7 +9,7 @@ export type Start = (action: Action, options?: StartOptions) => void;
 export const StartAction = createContext<Start>(() => undefined);
 
 /** Returns a function that opens the dialog with an action's plan. */
-export function useAction(): Start {
+function useAction(): Start {
   return use(StartAction);
 }
 

@@ -123,7 +123,7 @@ function isDisposable(task: Task, path: string): boolean {
 }
 
 /** Returns undefined if the working directory is in a mount, including a tmpfs, or if swarmd may not see the process. */
-export function findOwnDirectory(containerId: string, enginePid: number): OwnDirectory | undefined {
+function findOwnDirectory(containerId: string, enginePid: number): OwnDirectory | undefined {
   const { pid } = locateByPid(containerId, enginePid) ?? {};
   if (pid === undefined) return undefined;
   const link = `/proc/${pid}/cwd`;
