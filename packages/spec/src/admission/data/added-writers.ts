@@ -489,6 +489,6 @@ function describeWarning(
   };
 }
 
-function isActive(spec: ServiceSpec | undefined): boolean {
-  return spec !== undefined && (spec.replicated?.replicas !== 0 || isCronJob(spec));
+function isActive(spec: ServiceSpec): boolean {
+  return spec.replicated?.replicas !== 0 || isCronJob(spec);
 }

@@ -189,7 +189,7 @@ function findStrandedReader(
   proposal: Proposal,
 ): DataChange | undefined {
   const { before, name } = change;
-  if (own.readonly || listHaving(own, proposal).length > 0) return undefined;
+  if (listHaving(own, proposal).length > 0) return undefined;
   const key = storageOf(own);
   const old = before && listWritten(before.spec).includes(key) ? before.spec : undefined;
   for (const reader of proposal.findSpecs(listRead, key).slice(0, comparedServicesMax)) {

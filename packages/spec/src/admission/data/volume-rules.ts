@@ -114,11 +114,11 @@ function listDoubledSidecars(spec: ServiceSpec, state: SwarmState): readonly Obj
 }
 
 export function findSplitVolumes(change: ProposedService, proposal: Proposal): Objections {
-  return selectCaused(change, proposal, (spec) => [
-    ...listSharedVolumes(spec, proposal, comparedServicesMax).flatMap(
+  return selectCaused(change, proposal, (spec) =>
+    listSharedVolumes(spec, proposal, comparedServicesMax).flatMap(
       (shared) => findSplit(spec, shared, proposal) ?? findStray(change, shared, proposal) ?? [],
     ),
-  ]);
+  );
 }
 
 /** Returns undefined if the two services will see the same files, or are both meant to see those of their node. */
