@@ -79,3 +79,19 @@ test("without a restore, a replica that was scaled away starts with any image", 
   await world.ctl("service scale db=1");
   expect(listImages(world)).toEqual(["box:2"]);
 });
+
+test("the replica keeps waiting while a hook holds the later image", async () => {
+  const { world } = await restoreAfter(volume, release);
+  const started = new Set<string>();
+  const { onStep } = world;
+  world.onStep = () => {
+    onStep();
+    for (const { spec, status } of world.view.find("task", { by: "all" }))
+      if (status.state === "RUNNING") started.add(spec.container.image);
+  };
+  await world.ctl("service update -d db --image box:2 --pre-deploy migrate");
+  await world.wait(60_000);
+  expect([...started]).toEqual(["box:2"]);
+  expect(listImages(world)).toEqual(["box:2"]);
+  expect(findResources(world.view, laterImageRecords)).toEqual([]);
+});

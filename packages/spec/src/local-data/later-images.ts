@@ -1,7 +1,7 @@
 // A snapshot brings back the image of its time, which may not read what a later one has written. A replica must not be
 // downgraded unasked.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, TaskSpec } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { findRecord, type SwarmState } from "../swarm-state.ts";
@@ -33,17 +33,19 @@ export function laterImageKey(serviceId: string, slot: number | "" = ""): string
 }
 
 /** Only another image or a forced update is a decision about the version. */
-export function toImageKey({ spec: { task } }: Service): string {
+export function toImageKey(task: TaskSpec): string {
   return `${task.forceUpdate}/${task.container?.image}`;
 }
 
 export function placeLaterImage(
   state: SwarmState,
   service: Service,
-  { slot }: VolumeUser,
+  { slot, spec }: VolumeUser,
 ): Place | undefined {
   const record = findRecord(state, laterImageRecords, laterImageKey(service.id, slot));
-  if (record?.staleSpec !== toImageKey(service)) return undefined;
+  // While a hook or canaries hold an update, tasks still get the restored spec.
+  if (!record || ![service.spec.task, spec].map(toImageKey).includes(record.staleSpec))
+    return undefined;
   const { hostname, image, name, nodeId } = record;
   const doubt = `it is on ${hostname}, and ${wireTexts.laterImage.format(image)}`;
   return { hostname, nodeId, isRequired: true, doubt: formatDoubt(name, doubt) };

@@ -36,11 +36,10 @@ export function findLaterImages(
   { after, before, name }: ProposedService,
   { state }: Proposal,
 ): readonly Objection[] {
-  if (before === undefined || toImageKey({ ...before, spec: after }) === toImageKey(before))
-    return [];
+  if (before === undefined || toImageKey(after.task) === toImageKey(before.spec.task)) return [];
   if (!protectsData(state, before.spec)) return [];
   const held = [...listRecords(state, laterImageRecords, laterImageKey(before.id)).values()].filter(
-    ({ staleSpec }) => staleSpec === toImageKey(before),
+    ({ staleSpec }) => staleSpec === toImageKey(before.spec.task),
   );
   // An unfinished update leaves replicas on two images.
   if (held.some(({ image }) => image === after.task.container?.image)) return [];

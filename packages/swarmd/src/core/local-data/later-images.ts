@@ -1,6 +1,6 @@
 // A restored swarm learns from its nodes that replicas have run later images on their data, and makes those replicas wait.
 
-import type { LastMounts, Service } from "@swarmkit/proto/types";
+import type { LastMounts, Service, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
   laterImageKey,
@@ -33,12 +33,13 @@ export function recordLaterImages(
     const data = findDowngradedData(tx, last, nodeId);
     if (data === undefined) return [];
     const key = laterImageKey(data.service.id, data.slot);
-    const isHeld = findRecord(tx, laterImageRecords, key)?.staleSpec === toImageKey(data.service);
+    const staleSpec = toImageKey(data.service.spec.task);
+    const isHeld = findRecord(tx, laterImageRecords, key)?.staleSpec === staleSpec;
     // The nodes of a global service share one record.
-    return isHeld && listStale(tx, data, nodeId).length === 0 ? [] : { data, key, last };
+    return isHeld && listStale(tx, data, nodeId).length === 0 ? [] : { data, key, last, staleSpec };
   });
-  for (const { data, key, last } of later.slice(0, countMax)) {
-    const [{ image }, { name }, staleSpec] = [last, data, toImageKey(data.service)];
+  for (const { data, key, last, staleSpec } of later.slice(0, countMax)) {
+    const [{ image }, { name }] = [last, data];
     putRecord(tx, laterImageRecords, key, { image, name, nodeId, hostname, staleSpec });
     rejectStale(tx, data, nodeId);
   }
@@ -52,7 +53,7 @@ export function releaseLaterImages(store: Batch, serviceId: string): void {
     laterImageRecords,
     laterImageKey(serviceId),
   ))
-    if (service === undefined || staleSpec !== toImageKey(service))
+    if (!service || !listSpecs(store, service).map(toImageKey).includes(staleSpec))
       store.update((tx) => removeRecord(tx, laterImageRecords, key));
 }
 
@@ -78,11 +79,15 @@ function findDowngradedData(
   return isSucceeded ? undefined : data;
 }
 
-/** While an update is paused, tasks restart with images that no version in force has. */
 function usesImage(view: ReadView, service: Service, image: string): boolean {
+  return listSpecs(view, service).some(({ container }) => container?.image === image);
+}
+
+/** While an update is paused, tasks restart with specs that no version in force has. */
+function listSpecs(view: ReadView, service: Service): readonly TaskSpec[] {
   const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
   return [
     ...listVersions(view, service).map(({ spec }) => spec.task),
     ...tasks.map(({ spec }) => spec),
-  ].some(({ container }) => container?.image === image);
+  ];
 }
