@@ -54,9 +54,40 @@ test("only consent starts the earlier image", async () => {
   expect(listImages(world)).toEqual(["box:1"]);
 });
 
-test("a removal ends the wait", async () => {
+const toServices = (image: string) => ({ db: { image, volumes: ["data:/a"] } });
+
+async function restoreStack() {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.deploy(toServices("box:1"));
+  world.write("first");
+  await world.wait(5000);
+  const snapshot = world.swarm.save();
+  await world.deploy(toServices("box:2"));
+  await world.wait(5000);
+  world.swarm.restore(snapshot);
+  for (const { node } of world.hosts) node.restart();
+  await world.wait(30_000);
+  return world;
+}
+
+test("after a removal, only the later image returns without consent", async () => {
+  const world = await restoreStack();
+  await world.ctl("stack rm shop");
+  const { stderr } = await world.attempt(toServices("box:1"));
+  expect(stderr).toContain("--accept-risk downgrade:shop_db:shop_data");
+  await world.deploy(toServices("box:2"));
+  expect(listImages(world)).toEqual(["box:2"]);
+  expect(findResources(world.view, laterImageRecords)).toEqual([]);
+});
+
+test.each([
+  ["with consent", [], "--accept-risk downgrade:db:data --name db"],
+  ["once the volume is gone", ["volume rm --force --node h1 data"], "--name db"],
+])("after a removal, the earlier image starts %s", async (_, lines, flags) => {
   const { world } = await restoreAfter(volume, release);
-  await world.ctl("service rm db");
+  await world.ctl("service rm db", ...lines, `service create ${flags} ${volume}`);
+  expect(listImages(world)).toEqual(["box:1"]);
   expect(findResources(world.view, laterImageRecords)).toEqual([]);
 });
 

@@ -1,16 +1,18 @@
 // A snapshot brings back the image of its time, which may not read what a later one has written. A replica must not be
 // downgraded unasked.
 
-import type { Service, TaskSpec } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
+import { programOf } from "../pods/writers.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
-import { findRecord, type SwarmState } from "../swarm-state.ts";
+import { findRecord, listRecords, type SwarmState } from "../swarm-state.ts";
 import { wireTexts } from "../text/wire-texts.ts";
+import { listMounted } from "./read-model/data.ts";
 import type { Place } from "./read-model/places.ts";
 import { formatDoubt } from "./task-moves.ts";
-import type { VolumeUser } from "./volume-mounts.ts";
+import { slotOfService, type VolumeUser } from "./volume-mounts.ts";
 
-/** Exists while a slot waits because it has run another image than its restored service has. */
+/** Exists while a slot waits because it has run another image than its restored service has, and outlives that service. */
 export interface LaterImageRecord {
   readonly image: string;
   /** A volume's name, or a host path, to which that image has written. */
@@ -35,6 +37,22 @@ export function laterImageKey(serviceId: string, slot: number | "" = ""): string
 /** Only another image or a forced update is a decision about the version. */
 export function toImageKey(task: TaskSpec): string {
   return `${task.forceUpdate}/${task.container?.image}`;
+}
+
+/** Returns, by key, the records of any service whose program would write to their data again under `spec`. */
+export function listInheritedImages(
+  state: SwarmState,
+  spec: ServiceSpec,
+): readonly (readonly [key: string, record: LaterImageRecord])[] {
+  const { container } = spec.task;
+  if (!container?.mounts.length) return [];
+  return [...listRecords(state, laterImageRecords)].filter(([key, { image, name }]) => {
+    const user = slotOfService({ id: "", spec }, Number(key.split("/")[1]));
+    return (
+      programOf({ ...spec.task, container: { ...container, image } }) === programOf(spec.task) &&
+      listMounted(user).some((it) => it.isWritable && it.name === name)
+    );
+  });
 }
 
 export function placeLaterImage(

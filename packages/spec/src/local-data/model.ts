@@ -27,8 +27,19 @@ export {
   listGlobalCopies,
 } from "./global-volumes.ts";
 export { listImports } from "./imports.ts";
-export { isLaterDirectory, listLaterData, placeLaterData, toSpecKey } from "./later-data.ts";
-export { laterImageKey, laterImageRecords, toImageKey } from "./later-images.ts";
+export {
+  findHostOf,
+  isLaterDirectory,
+  listLaterData,
+  placeLaterData,
+  toSpecKey,
+} from "./later-data.ts";
+export {
+  laterImageKey,
+  laterImageRecords,
+  listInheritedImages,
+  toImageKey,
+} from "./later-images.ts";
 export { findLeftPath } from "./left-data.ts";
 export { listLeftUsers } from "./left-users.ts";
 export {

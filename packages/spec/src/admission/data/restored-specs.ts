@@ -2,7 +2,13 @@
 // not catch up with the data needs consent.
 
 import { findHostOf, listLaterData, toSpecKey } from "../../local-data/later-data.ts";
-import { laterImageKey, laterImageRecords, toImageKey } from "../../local-data/later-images.ts";
+import {
+  type LaterImageRecord,
+  laterImageKey,
+  laterImageRecords,
+  listInheritedImages,
+  toImageKey,
+} from "../../local-data/later-images.ts";
 import { protectsData } from "../../local-data/protection.ts";
 import { formatShellLine } from "../../parse/index.ts";
 import { listRecords, type SwarmState } from "../../swarm-state.ts";
@@ -33,19 +39,33 @@ export function findLaterData(
 
 /** Images have no order, so every image but the one that has last run counts as an earlier one. */
 export function findLaterImages(
-  { after, before, name }: ProposedService,
+  change: ProposedService,
   { state }: Proposal,
 ): readonly Objection[] {
-  if (before === undefined || toImageKey(after.task) === toImageKey(before.spec.task)) return [];
-  if (!protectsData(state, before.spec)) return [];
-  const held = [...listRecords(state, laterImageRecords, laterImageKey(before.id)).values()].filter(
-    ({ staleSpec }) => staleSpec === toImageKey(before.spec.task),
-  );
+  const { after, before, name } = change;
+  const held = listEndedWaits(change, state);
   // An unfinished update leaves replicas on two images.
   if (held.some(({ image }) => image === after.task.container?.image)) return [];
   return [...new Map(held.map((it) => [it.name, it.image]))].map(([data, image]) => ({
     reason: `service ${name} would start an image that may be unable to read ${data}, on which ${image} had run before the swarm was restored`,
-    remedy: `to return to that image, run '${formatShellLine(["swarmctl", "service", "update", "--image", image, name])}'`,
+    remedy: before
+      ? `to return to that image, run '${formatShellLine(["swarmctl", "service", "update", "--image", image, name])}'`
+      : "deploy your current files, or create the service with that image",
     risk: nameRisk("downgrade", name, data),
   }));
+}
+
+function listEndedWaits(
+  { after, before }: ProposedService,
+  state: SwarmState,
+): readonly LaterImageRecord[] {
+  if (before !== undefined && toImageKey(after.task) === toImageKey(before.spec.task)) return [];
+  if (!protectsData(state, before?.spec ?? after)) return [];
+  if (before === undefined)
+    return listInheritedImages(state, after).flatMap(([, it]) =>
+      findHostOf(state, it.name) ? it : [],
+    );
+  return [...listRecords(state, laterImageRecords, laterImageKey(before.id)).values()].filter(
+    ({ staleSpec }) => staleSpec === toImageKey(before.spec.task),
+  );
 }

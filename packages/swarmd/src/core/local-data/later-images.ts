@@ -3,8 +3,10 @@
 import type { LastMounts, Service, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import {
+  findHostOf,
   laterImageKey,
   laterImageRecords,
+  listInheritedImages,
   protectsData,
   toImageKey,
 } from "@swarmkit/spec/data-model";
@@ -46,15 +48,17 @@ export function recordLaterImages(
   return later.length > 0;
 }
 
+/** A removed service's record stays until its data is gone, or until the admission rules have let a successor have it. */
 export function releaseLaterImages(store: Batch, serviceId: string): void {
   const service = store.get("service", serviceId);
-  for (const [key, { staleSpec }] of listRecords(
-    store,
-    laterImageRecords,
-    laterImageKey(serviceId),
-  ))
-    if (!service || !listSpecs(store, service).map(toImageKey).includes(staleSpec))
-      store.update((tx) => removeRecord(tx, laterImageRecords, key));
+  for (const [key, { name, staleSpec }] of listRecords(store, laterImageRecords)) {
+    const [ownerId = ""] = key.split("/");
+    const isOver = store.get("service", ownerId)
+      ? service?.id === ownerId && !listSpecs(store, service).map(toImageKey).includes(staleSpec)
+      : findHostOf(store, name) === undefined ||
+        (service && listInheritedImages(store, service.spec).some(([it]) => it === key));
+    if (isOver) store.update((tx) => removeRecord(tx, laterImageRecords, key));
+  }
 }
 
 /** Only a task from the history that the swarm has lost can be newer than its service, and yet have another image. */
