@@ -126,3 +126,9 @@ test("the replica keeps waiting while a hook holds the later image", async () =>
   expect(listImages(world)).toEqual(["box:2"]);
   expect(findResources(world.view, laterImageRecords)).toEqual([]);
 });
+
+test("a restart warns once of the risk that it has accepted", async () => {
+  const world = await restoreStack();
+  const output = await world.ctl("restart -p shop --accept-risk downgrade:shop_db:shop_data");
+  expect(output.match(/may be unable to read/g)).toHaveLength(1);
+});

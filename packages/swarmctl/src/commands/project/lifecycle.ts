@@ -41,7 +41,7 @@ export async function applyTransition(
   transition: Transition,
 ): Promise<void> {
   const { change, groups, verb, wait } = transition;
-  const context = { ...given, acceptedRisks: await review(given, transition) };
+  const context = await review(given, transition);
   const started = new StackWait(context, quiet === true, context.timeoutMs);
   for (const group of groups) {
     const changed: Service[] = [];
@@ -55,11 +55,11 @@ export async function applyTransition(
   }
 }
 
-/** Throws for a refusal, which would otherwise leave the project half changed. Returns the accepted risks. */
+/** Throws for a refusal, which would otherwise leave the project half changed. Returns the context for the changes. */
 async function review(
   context: CommandContext,
   { change, groups }: Transition,
-): Promise<readonly string[]> {
+): Promise<CommandContext> {
   const services = groups.flat();
   const updates = services.map((service) => toUpdate(service, change(service.spec)));
   const { findings, refusals = [] } = await checkChanges(context.client, updates);
@@ -68,7 +68,13 @@ async function review(
   if (refusal !== undefined) throw new RpcError("FAILED_PRECONDITION", refusal.message);
   throwFirstError(findings.filter((it) => !needsConsent(it)));
   const losses = await findUnkeptVolumes(context, services);
-  return await confirmRisks(context, [...losses, ...findings.filter(needsConsent)]);
+  const risks = [...losses, ...findings.filter(needsConsent)];
+  // The leader warns of each accepted risk again when it makes the change.
+  const report: CommandContext["report"] = (step, output) => {
+    const isShown = "text" in step && risks.some(({ reason }) => reason === step.text);
+    if (!isShown) context.report(step, output);
+  };
+  return { ...context, acceptedRisks: await confirmRisks(context, risks), report };
 }
 
 /** Leaves out the jobs. Throws CliError if the user has named one, or if there is nothing else. */
