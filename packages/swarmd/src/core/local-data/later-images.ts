@@ -2,6 +2,7 @@
 
 import type { LastMounts, Service, TaskSpec } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import type { RestoreRecord } from "@swarmkit/spec/backups";
 import {
   findHostOf,
   laterImageKey,
@@ -59,6 +60,30 @@ export function releaseLaterImages(store: Batch, serviceId: string): void {
         (service && listInheritedImages(store, service.spec).some(([it]) => it === key));
     if (isOver) store.update((tx) => removeRecord(tx, laterImageRecords, key));
   }
+}
+
+/** Returns the keys of the waiting slots whose data a restore has replaced with a backup's. */
+export function listRestoredWaits(view: ReadView, restore: RestoreRecord): readonly string[] {
+  return restore.steps
+    .filter(({ isUnfilled }) => !isUnfilled)
+    .flatMap(({ name, users }) =>
+      users
+        .map(({ slot }) => laterImageKey(restore.serviceId, slot))
+        .filter((key) => findRecord(view, laterImageRecords, key)?.name === name),
+    );
+}
+
+/** `savedImage` has written the restored data. */
+export function endRestoredWaits(
+  tx: WriteTransaction,
+  restore: RestoreRecord,
+  savedImage: string | undefined,
+): void {
+  const service = tx.get("service", restore.serviceId);
+  if (service === undefined || service.spec.task.container?.image !== savedImage) return;
+  for (const key of listRestoredWaits(tx, restore)) removeRecord(tx, laterImageRecords, key);
+  // Nodes keep reporting their last tasks, which no longer count once the service is newer.
+  tx.update("service", service);
 }
 
 /** Only a task from the history that the swarm has lost can be newer than its service, and yet have another image. */

@@ -204,6 +204,18 @@ function* findLast(
   return states[hit];
 }
 
+/** Returns the image that a service had when its data was saved, if a backup of the swarm from after that time says so. */
+export function* findSavedImage(
+  view: ReadView,
+  catalog: Catalog,
+  data: BackupEntry,
+): Search<string | undefined> {
+  const states = listHistoryOf(view, catalog, data.id).filter(
+    ({ service, timeMs }) => service === swarmKey && timeMs >= data.timeMs,
+  );
+  return (yield* findFitting(states, data.service, data))?.service.spec.task.container?.image;
+}
+
 /** A service or a secret that is younger than the data has not written it. */
 function* findFitting(
   states: readonly BackupEntry[],

@@ -68,7 +68,11 @@ export async function recreateSaved(
   return await apply((change) => store.write(change, author));
 }
 
-async function runSearch<T>({ restic }: JobContext, search: Search<T>, name: string): Promise<T> {
+export async function runSearch<T>(
+  { restic }: JobContext,
+  search: Search<T>,
+  name: string,
+): Promise<T> {
   const read = async (backup: BackupEntry): Promise<ReadView> => {
     const { store } = await readState(restic, backup).catch((error: unknown) => {
       const what = `cannot read backup ${backup.id} of the swarm: ${messageOf(error)}`;

@@ -37,6 +37,7 @@ import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { TreeRepository } from "../../base/tree-repository.ts";
 import type { CatalogContext } from "./catalog-requests.ts";
 import { CheckRun } from "./check-repository.ts";
+import { endImageWaits } from "./end-image-waits.ts";
 import { type JobContext, type RepositoryServices, toJobError } from "./job-context.ts";
 import { isWrongPassword, Restic } from "./restic.ts";
 import { ResticTrees } from "./restic-trees.ts";
@@ -187,7 +188,11 @@ async function runJob(
 ): Promise<RepositoryResult> {
   if (job.kind === "save") return await new BackupRun(context, job).run();
   if (job.kind === "verify") return await new VerifyRun(context, job, abort).run();
-  if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
+  if (job.kind === "restore") {
+    await new RestoreRun(context, job, abort).run();
+    // The data is restored even if its image stays unknown, in which case the replica keeps waiting.
+    await endImageWaits(context, job.key).catch(() => undefined);
+  }
   if (job.kind === "check") await new CheckRun(context, job).run();
   if (job.kind === "images") await restoreImages(context, job.backupId);
   return { error: "" };
