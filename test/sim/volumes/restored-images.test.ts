@@ -132,3 +132,14 @@ test("a restart warns once of the risk that it has accepted", async () => {
   const output = await world.ctl("restart -p shop --accept-risk downgrade:shop_db:shop_data");
   expect(output.match(/may be unable to read/g)).toHaveLength(1);
 });
+
+test("a restore on a host that has rejoined does not warn of its former node", async () => {
+  const world = new AnonymousWorld();
+  await world.ctl("cluster update --defaults safe");
+  await world.ctl(`service create --name db --backup-method live ${volume}`);
+  world.write("first");
+  await world.ctl("backup run db");
+  await world.do(`rejoin ${world.list()[0].host}`);
+  await world.wait(40_000);
+  expect(await world.ctl("backup restore db")).not.toContain("may keep using");
+});

@@ -51,6 +51,16 @@ export function locateReplaced(
   return mount && locateVolume(view, user, mount, listCopies(view, name).filter(isEarlier));
 }
 
+/** Returns the replaced data's copies on the swarm's other nodes. The index also has those of removed nodes. */
+export function listRemoteCopies(
+  view: ReadView,
+  service: Service,
+  step: RestoreStep,
+): readonly CopyRecord[] {
+  const copies = locateReplaced(view, service, step)?.current.onNodes ?? [];
+  return copies.filter(({ nodeId }) => nodeId !== step.nodeId && view.get("node", nodeId));
+}
+
 /**
  * Makes the steps ready. A marker gives up data that is current on another node only once its slot has been recorded: if the
  * target goes down and the user cancels, the service continues with that data, which the target must not discard later.

@@ -57,7 +57,7 @@ import type {
   RestoreRequest,
   StagedFill,
 } from "../../../core/backups/restores/restore-types.ts";
-import { locateReplaced, prepareSteps } from "../../../core/backups/restores/restored-copies.ts";
+import { listRemoteCopies, prepareSteps } from "../../../core/backups/restores/restored-copies.ts";
 import { planReverts } from "../../../core/backups/restores/revert.ts";
 import {
   listRivalSearches,
@@ -415,9 +415,8 @@ export class RestoreRun {
       for (const host of new Map(step.users.map((it) => [it.nodeId, it])).values())
         await volumesOn(this.#context, host).ask(call, signal);
       // Such a container on another node keeps its files, but its writes no longer reach the service.
-      const replaced = locateReplaced(store.view(), service, step)?.current.onNodes ?? [];
       const risk = `a container may keep using the previous data of volume ${step.name}`;
-      for (const copy of replaced.filter(({ nodeId }) => nodeId !== step.nodeId))
+      for (const copy of listRemoteCopies(store.view(), service, step))
         await volumesOn(this.#context, copy)
           .ask(call, this.#limit())
           .catch((error) => risks.push(`${risk} on ${messageOf(error)}`));
