@@ -143,3 +143,8 @@ test("a restore on a host that has rejoined does not warn of its former node", a
   await world.wait(40_000);
   expect(await world.ctl("backup restore db")).not.toContain("may keep using");
 });
+
+test("the task that the wait has stopped does not count as a failure", async () => {
+  const { world } = await restoreAfter(volume, release);
+  expect((await world.run({ line: "task why db" })).stdout).not.toContain("task failed");
+});

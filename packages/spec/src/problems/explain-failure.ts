@@ -203,7 +203,7 @@ export function findFailures(
     .filter((other) => toMs(other.meta.createdAt) < toMs(task.meta.createdAt))
     .filter((other) => states.includes(other.status.state) || hasExitedEarly(other))
     .filter((other) => isAskedAlike(other, task) && !isHostFailure(other.status))
-    .filter((other) => !hasFollowedData(other))
+    .filter((other) => !hasFollowedData(other) && !wireTexts.newerData.parse(lastWords(other)))
     .sort((left, right) => endedMs(left) - endedMs(right));
   const [first] = failed;
   const last = failed.at(-1);
