@@ -8,7 +8,13 @@ import {
   pressuresOf,
   readUnfitWait,
 } from "../local-data/index.ts";
-import { networkProblemOf, networkProblemsOf, pathFaultsOf } from "../overlay/index.ts";
+import {
+  dataPathAddressOf,
+  networkProblemOf,
+  networkProblemsOf,
+  pathFaultsOf,
+  privateAddressOf,
+} from "../overlay/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { moveVolumesPolicy, readPolicy } from "../policies/index.ts";
 import { cacheByIdentity, listRecords, type SwarmState } from "../swarm-state.ts";
@@ -175,10 +181,8 @@ export function findNodeProblem(
   // Every node is UNKNOWN for a moment after a leader election.
   if (status.state === "UNKNOWN") return undefined;
   if (status.state !== "READY") {
-    return report("node-down", severity, `is ${status.state.toLowerCase()}`, [
-      ...causes,
-      ...explainNode(node),
-    ]);
+    const reasons = explainReplaced(node, nodes) ?? [...causes, ...explainNode(node)];
+    return report("node-down", severity, `is ${status.state.toLowerCase()}`, reasons);
   }
   const unmoved = explainUnmoved(node, moves);
   const reasons = [...listReports(node), ...explainPaths(node, nodes)];
@@ -187,6 +191,29 @@ export function findNodeProblem(
   return reasons.length === 0
     ? undefined
     : report("node-degraded", "warning", "needs attention", reasons);
+}
+
+/** A restore or a rejoin gives a host a new node ID. Nodes can also share a loopback address, or a NAT router's. */
+function explainReplaced(
+  old: Node,
+  nodes: ReadonlyMap<string, Node>,
+): readonly Reason[] | undefined {
+  const address = dataPathAddressOf(old);
+  if (/^(127\.|0\.0\.0\.0$|::1?$|$)/.test(address)) return undefined;
+  const isManager = old.spec.desiredRole === "MANAGER";
+  const successor = nodes
+    .values()
+    .filter((it) => hasSession(it) && toMs(it.meta.createdAt) > toMs(old.meta.createdAt))
+    .filter((it) => isManager || it.description?.hostname === old.description?.hostname)
+    .find(
+      (it) => dataPathAddressOf(it) === address && privateAddressOf(it) === privateAddressOf(old),
+    );
+  if (successor === undefined) return undefined;
+  const why = `its address ${address} now belongs to node ${successor.id}, and published ports can fail through other nodes while both are listed`;
+  const demote = isManager ? `'swarmctl node demote ${old.id}', and then ` : "";
+  return [
+    { why, remedy: `note its labels, and run ${demote}'swarmctl node remove --force ${old.id}'` },
+  ];
 }
 
 /** Most nodes falling silent together is one problem, and the leader's host is its likeliest cause. */
