@@ -313,9 +313,9 @@ test("an edit that needs the project's directory is not passed off as deployed",
   const toText = (path: string) =>
     toCompose({ ...web, secrets: ["s"] }, { secrets: { s: { file: path } } });
   const world = await start({ "compose.yaml": toText("s.txt"), "s.txt": "from-file" });
-  expect(await inPage(world, deploy(file(toText("new.txt"))))).toContain(
-    "secrets.s.file has no effect",
-  );
+  const output = await inPage(world, deploy(file(toText("new.txt"))));
+  expect(output).toContain("secrets.s.file has no effect");
+  expect(output).not.toContain("up to date");
 });
 
 test("errors speak of merge markers and of the editor's options", async () => {

@@ -108,7 +108,8 @@ export async function deployStack(
     const specs = listPlannedSpecs(prepared);
     const apply = (own: CommandContext, takeOver?: () => Promise<void>): Promise<void> =>
       applyPlan({ ...own, acceptedRisks }, prepared, { ...options, takeOver }, { message, specs });
-    begin({ stack: plan.stack, only: listOnly(prepared), isUnchanged: isUpToDate(plan) });
+    const [isUnchanged, isEdited] = [isUpToDate(plan), hasEdits(flags)];
+    begin({ stack: plan.stack, only: listOnly(prepared), isUnchanged, isEdited });
     try {
       await (adoption
         ? new Takeover(context, prepared, adoption).run(apply, options.isQuiet)
@@ -122,6 +123,11 @@ export async function deployStack(
   });
 }
 
+/** The swarm cannot apply an edit of a build or of a secret's file, so an edited stack without changes may be out of date. */
+function hasEdits({ edits }: SourceFlags): boolean {
+  return edits !== undefined && edits.files.length + edits.variables.length > 0;
+}
+
 interface Review {
   readonly anonymous: Sample;
   readonly risks: readonly Risk[];
@@ -132,7 +138,7 @@ interface Review {
 /** Prints the changes and the data that they discard. A dry run also prints their effect on the tasks. */
 export async function showPlan(
   context: CommandContext,
-  flags: FlagValues<Flags>,
+  flags: FlagValues<Flags> & SourceFlags,
   prepared: Prepared,
 ): Promise<Review> {
   const { adoption, plan } = prepared;
@@ -142,7 +148,7 @@ export async function showPlan(
     !context.confirm && known.some(({ risk = "" }) => !context.acceptedRisks?.includes(risk));
   const isLeftToLastLine = (isOnOneTerminal(context) || isRefused) && isUpToDate(plan);
   if ((flags.quiet !== true && !isLeftToLastLine) || isPlan)
-    context.report(describePlan(plan), {
+    context.report(describePlan(plan, hasEdits(flags)), {
       write:
         formatPlan(plan) +
         formatLines(adoption ? describeAdoption(adoption, plan, prepared.ownFiles?.lines) : []),

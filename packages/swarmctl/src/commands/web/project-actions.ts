@@ -34,7 +34,7 @@ export async function prepareProjectAction(
     });
   const prepared = await planEdits(context, action);
   const { losses, reverts } = await runInEditor(context, (own) =>
-    showPlan(own, { prune: prunes, dryRun: true }, prepared),
+    showPlan(own, { edits, prune: prunes, dryRun: true }, prepared),
   );
   const resolved = identify(prepared);
   const isEdited = edits.files.length + edits.variables.length > 0;

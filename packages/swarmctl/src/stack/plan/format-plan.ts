@@ -63,7 +63,9 @@ function toChangeSteps(lines: readonly Line[]): readonly ChangeStep[] {
 }
 
 /** The steps of `formatPlan`, with the difference for each service. */
-export function describePlan(plan: StackPlan): readonly Step[] {
+export function describePlan(plan: StackPlan, isEdited = false): readonly Step[] {
+  if (isEdited && isUpToDate(plan))
+    return [{ kind: "summary", text: `Your draft changes no service of stack ${plan.stack}` }];
   if (isUpToDate(plan)) return [{ kind: "summary", text: formatPlan(plan).trimEnd() }];
   return [...toChangeSteps(toLines({ ...plan, services: [] })), ...plan.services.flatMap(toStep)];
 }

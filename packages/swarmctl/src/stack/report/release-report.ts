@@ -29,6 +29,8 @@ interface Release {
   /** The names of the services, if the others were left alone. */
   readonly only?: readonly string[] | undefined;
   readonly isUnchanged: boolean;
+  /** Whether it deploys a draft from the web UI. */
+  readonly isEdited?: boolean;
 }
 
 interface Result {
@@ -82,6 +84,7 @@ export function reportRelease(
       if (detach && !isUnchanged) return ["warning", `${subject} continues in the background`];
       if (isHeld) return ["warning", `${subject} is held`];
       if (!isUnchanged) return ["ok", `${done} ${name}`];
+      if (release?.isEdited) return ["ok", `Your draft has changed no service of stack ${name}`];
       if (only && only.length > 1) return ["ok", `Services ${name} are up to date`];
       return ["ok", `${only ? "Service" : "Stack"} ${name} is up to date`];
     };
