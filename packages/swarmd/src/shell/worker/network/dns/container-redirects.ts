@@ -98,17 +98,21 @@ export class ContainerRedirects {
 
   /**
    * Removes containers that disappeared without a notification from the engine. Rewrites the rules of those that may change
-   * their own, because a VPN client, for example, begins with `nft flush ruleset`.
+   * their own, because a VPN client, for example, begins with `nft flush ruleset`. Returns the error of a rewrite that has failed.
    */
-  async check(isConfined: (address: string) => boolean): Promise<void> {
+  async check(isConfined: (address: string) => boolean): Promise<unknown> {
+    let failure: unknown;
     for (const container of this.all) {
       // A start can hang for minutes. The next check covers it, and also repeats a refresh that fails.
       if (container.isBusy) continue;
       if (inspectSandbox(container.sandbox) !== "visible")
         for (const { endpointId } of container.endpoints) await this.leave(endpointId);
       else if (!container.endpoints.every(({ address }) => isConfined(address)))
-        await container.refresh().catch(() => undefined);
+        await container.refresh().catch((error: unknown) => {
+          failure ??= error;
+        });
     }
+    return failure;
   }
 
   close(): void {

@@ -46,6 +46,15 @@ export class DnsProblems {
     }
   }
 
+  /** Records the outcome of the periodic rewrite of the containers' rules. */
+  noteRepair(error: unknown): void {
+    if (error === undefined) this.#reports.clear("dns.repair");
+    else {
+      const why = `cannot repair the DNS rules in a container: ${messageOf(error)}`;
+      this.#report("dns.repair", why, "fix this error on the host; swarmd keeps retrying");
+    }
+  }
+
   /** Reports only repeated failures, because one is expected when a network is removed concurrently. */
   noteGuard(error: unknown): void {
     if (error === undefined) this.#reports.clear("dns.restart");

@@ -160,7 +160,7 @@ export class SwarmDns {
 
   /** Call this periodically. `isConfined` tells whether the container with an address is unable to change its rules. */
   async checkContainers(isConfined: (address: string) => boolean): Promise<void> {
-    await this.#containers.check(isConfined);
+    this.#problems.noteRepair(await this.#containers.check(isConfined));
   }
 
   /** Call this before the task's container starts. */
