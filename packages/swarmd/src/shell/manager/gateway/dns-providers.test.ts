@@ -45,3 +45,12 @@ test.each([
   const call = providers.call("present", { ...dns, provider, server: "127.0.0.1" }, record, signal);
   await expect(call).rejects.toMatchObject({ failure: { type: "dnsProgram" } });
 });
+
+test("a new leader warns only of a provider that it cannot run", async () => {
+  write("exit 0");
+  const reasons: string[] = [];
+  const log = { warn: (_, { reason }) => reasons.push(reason) };
+  for (const provider of ["", "hook", "missing"])
+    await providers.warnIfUnusable({ ...dns, provider }, log);
+  expect(reasons).toEqual([expect.stringContaining("cannot run missing on m1")]);
+});

@@ -10,6 +10,7 @@ import {
 import type { Millis } from "../../../core/lib/time.ts";
 import { maskText } from "../../../core/model/masking/mask-text.ts";
 import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
 import { explainProgramError, type ProgramCall, runProgram } from "../run-program.ts";
 import { AcmeError } from "./acme-http.ts";
 import { DnsLookup } from "./dns-lookup.ts";
@@ -52,6 +53,13 @@ export class DnsProviders {
     } catch (error) {
       return `cannot run ${dns.provider} on ${this.#options.hostname()}: ${this.#explain(dns, error)}`;
     }
+  }
+
+  /** For a new leader, whose next order may be weeks away. Only the leader of the time checks a provider when it is set. */
+  async warnIfUnusable(dns: DnsProvider, log: Pick<Logger, "warn">): Promise<void> {
+    const reason = dns.provider === "" ? undefined : await this.check(dns);
+    if (reason !== undefined)
+      log.warn("this leader cannot order or renew certificates with DNS challenges", { reason });
   }
 
   /** Throws an `AcmeError` that contains no credentials. */

@@ -15,6 +15,7 @@ import { RepositoryPlanner } from "../../../core/backups/repository-planner.ts";
 import { SnapshotSchedule } from "../../../core/backups/snapshot-schedule.ts";
 import { lockDelayMs, VolumeManager } from "../../../core/csi/volume-manager.ts";
 import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
+import { readDnsProvider } from "../../../core/gateway/dns-settings.ts";
 import { ImageWatcher } from "../../../core/image-updates/image-watcher.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
@@ -118,6 +119,7 @@ export class LeaderServices implements LeaderService {
   readonly awaitProtection: (nodes: readonly KeepingNode[]) => ReturnType<typeof awaitProtection>;
   readonly #store: StoreClient;
   readonly #ids: IdSource;
+  readonly #log: Logger;
   #isRecovered: boolean;
   readonly #all: readonly LeaderService[];
 
@@ -126,6 +128,7 @@ export class LeaderServices implements LeaderService {
     const { nodeId } = security.identity;
     this.#store = store;
     this.#ids = ids;
+    this.#log = log;
     this.#isRecovered = options.isRecovered;
     this.dispatcher = new DispatcherApi({ ...options, nodeId });
     this.leases = new LeaseApi(store, clock);
@@ -257,6 +260,7 @@ export class LeaderServices implements LeaderService {
       );
     this.#isRecovered = false;
     for (const service of this.#all) service.start();
+    void this.dnsProviders.warnIfUnusable(readDnsProvider(this.#store.view()), this.#log);
   }
 
   handle(commit: Commit): void {
