@@ -39,7 +39,7 @@ FROM runtime
 # Required for overlay networks, volume moves and backups.
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends \
-    ca-certificates conntrack iproute2 iptables nftables openssh-client procps restic rsync wireguard-tools \
+    ca-certificates conntrack iproute2 iptables nftables openssh-client restic rsync wireguard-tools \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/packages/swarmd/dist/swarmd.cjs /usr/local/bin/swarmd
 COPY --from=build /source/packages/swarmd/dist/*.node /usr/local/bin/

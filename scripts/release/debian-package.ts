@@ -129,7 +129,7 @@ Architecture: ${architecture}
 Maintainer: SwarmKit in TypeScript
 Installed-Size: ${kibibytes}
 Depends: libatomic1, libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 8)
-Recommends: conntrack, iproute2, nftables, openssh-client, procps, restic, rsync, wireguard-tools
+Recommends: conntrack, iproute2, nftables, openssh-client, restic, rsync, wireguard-tools
 Suggests: docker.io | docker-ce
 Section: admin
 Priority: optional
