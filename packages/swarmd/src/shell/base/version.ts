@@ -1,2 +1,2 @@
 /** The version of this build, equal to the package version. */
-export const version = "0.5.0";
+export const version = "0.6.0";

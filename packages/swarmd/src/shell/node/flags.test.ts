@@ -82,7 +82,7 @@ describe("defaults", () => {
   });
 
   test("the version is printed as SwarmKit prints it: program, package, version", () => {
-    expect(parseFlags(["--version"])).toEqual({ kind: "print", text: "swarmd swarmkit 0.5.0\n" });
+    expect(parseFlags(["--version"])).toEqual({ kind: "print", text: "swarmd swarmkit 0.6.0\n" });
   });
 });
 
