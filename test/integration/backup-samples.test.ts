@@ -12,7 +12,7 @@ import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { buildMariadbImage } from "../../scripts/lib/images/mariadb-image.ts";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
 import { importImage } from "../../scripts/lib/images/test-image.ts";
-import { hostSamples, type UnpackedSample, unpackSample } from "../releases/unpacked-sample.ts";
+import { type UnpackedSample, unpackSample } from "../releases/unpacked-sample.ts";
 
 const what = "the backups of a release";
 /** The file contains the word Linux. */
@@ -40,7 +40,7 @@ const findFile = async (name: string) =>
 
 describe.runIf(hasGoEngine(what) && hasProgramsFor(what, ["restic"]))(what, () => {
   beforeAll(async () => {
-    sample = await unpackSample(hostSamples["0.5.0"]);
+    sample = await unpackSample("871faf7f");
     restic = await sample.openRepository();
     return sample.remove;
   });

@@ -13,7 +13,7 @@ import { hostSamples, type UnpackedSample, unpackSample } from "./unpacked-sampl
 const checks = { ...storeFormats, ...fileFormats, ...taskFormats, ...repositoryFormats };
 const rows = readTable(readFileSync("docs/inside/stored-data.md", "utf8"), "Formats");
 /** Oldest first. */
-const releases = ["45b53cd", "a776f05", "5312ac13", ...Object.keys(hostSamples)];
+const releases = ["45b53cd", "a776f05", "5312ac13", ...new Set(Object.values(hostSamples))];
 const hasRestic = hasProgramsFor("the backup formats of a release", ["restic"]);
 
 test("every format in the table has a check, and a release with a sample", () => {
@@ -24,10 +24,10 @@ test("every format in the table has a check, and a release with a sample", () =>
 test("every host's sample is checked", () => {
   const suffix = "-host.tar.gz";
   const commits = globSync(join(samplesDirectory, `*${suffix}`)).map((it) => basename(it, suffix));
-  expect(commits.sort()).toEqual(Object.values(hostSamples).sort());
+  expect(commits.sort()).toEqual(Object.keys(hostSamples).sort());
 });
 
-describe.each(Object.entries(hostSamples))("%s", (release, commit) => {
+describe.each(Object.entries(hostSamples))("%s (%s)", (commit, release) => {
   let sample: UnpackedSample;
   beforeAll(async () => {
     sample = await unpackSample(commit);

@@ -64,7 +64,15 @@ const withRecords = samples.filter(({ report }) => report.kinds.length > 0);
 
 test("every release has a sample", () => {
   expect(samples.map(({ commit }) => commit)).toEqual(
-    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13", "c1344784", "1fc9b518", "6aab1e94"]),
+    expect.arrayContaining([
+      "45b53cd",
+      "a776f05",
+      "5312ac13",
+      "c1344784",
+      "1fc9b518",
+      "6aab1e94",
+      "871faf7f",
+    ]),
   );
 });
 

@@ -12,8 +12,12 @@ import { type Report, samplesDirectory } from "./sample.ts";
 export type FormatCheck = (sample: UnpackedSample) => unknown;
 export type UnpackedSample = Awaited<ReturnType<typeof unpackSample>>;
 
-/** The commit of each release that has a host's sample. */
-export const hostSamples = { "0.4.0": "1fc9b518", "0.5.0": "6aab1e94" } as const;
+/** The release of each commit that has a host's sample. 6aab1e94 is a build shortly before its release. */
+export const hostSamples = {
+  "1fc9b518": "0.4.0",
+  "6aab1e94": "0.5.0",
+  "871faf7f": "0.5.0",
+} as const;
 
 export async function unpackSample(commit: string) {
   const { path, remove } = makeTempDir();
