@@ -125,6 +125,18 @@ floating_ip() {
   await 'ip address | grep sk-float'
 }
 
+# Each service has its own policy, because safe defaults would change what the other steps store.
+protection() {
+  create pledged --volume /data $image sh -c 'echo pledged >/data/file; exec sleep 9999'
+  swarmctl service update --protect-data pledged
+  await 'ls /var/lib/docker/volumes/*/swarmkit-pledge.json'
+  mkdir /srv/noted
+  create noted --protect-data --volume noted:/data --volume /srv/noted:/files $image \
+    sh -c 'echo noted | tee /data/file /files/file; exec sleep 9999'
+  swarmctl service update --force noted
+  await 'ls /var/lib/docker/volumes/noted/swarmkit-files.json /var/lib/swarmd/worker/directories/*'
+}
+
 # The stack never becomes healthy, so the project stays suspended.
 adoption() {
   label=com.docker.compose
@@ -154,7 +166,8 @@ save_files() {
   systemctl kill --kill-who main --signal STOP swarmd
   find -L /etc/swarmkit ~/.config/swarmkit /var/lib/swarmd/audit /var/lib/swarmd/worker /srv/worker-1/worker \
     /dev/shm/swarmkit-* /run/docker/plugins/swarmkit-dns $(find /run -maxdepth 1 -name 'swarmkit-vrrp-*') \
-    /var/lib/docker/volumes/*/swarmkit-* -type f >/srv/files
+    /var/lib/docker/volumes/*/swarmkit-* \
+    $(find /var/lib/docker/volumes -maxdepth 3 -name '.swarmkit-*' -o -name swarmkit-placeholder.txt) -type f >/srv/files
   tar -ch -T /srv/files -f /srv/files.tar
   tar -xf /srv/files.tar -C /sample
   systemctl kill --kill-who main --signal CONT swarmd

@@ -6,6 +6,7 @@ import { listRecords } from "../../packages/proto/src/records.ts";
 import * as access from "../../packages/spec/src/access/index.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
+import { identityRecords } from "../../packages/spec/src/clusters/identity.ts";
 import { deploymentRecords } from "../../packages/spec/src/deployments/records.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
 import {
@@ -78,12 +79,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     container: (await containers.listRecords(client)).map(({ resource, ...record }) => record),
     warning: await read(warningRecords),
     ownership: await read(claimRecords),
-    directory: await read(directoryRecords),
-    stackHome: await read(homeRecords),
-    copyLease: await read(copyLeaseRecords),
-    pathSurvey: await read(surveyRecords),
-    unmounted: await read(unmountedRecords),
-    slotLease: await read(slotLeases),
+    ...(await readDataRecords(read)),
     cron: await read(releases.cronRecords),
     deployment: await leaseOf(client, "claimed", "intent")
       .check()
@@ -134,9 +130,23 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
   return Object.fromEntries(entries.map(([name, kind]) => [kind, records[name]]));
 }
 
-async function readBackupRecords(
-  read: <T extends object>(kind: stateful.RecordKind<T>) => Promise<object[]>,
-) {
+type Read = <T extends object>(kind: stateful.RecordKind<T>) => Promise<object[]>;
+
+async function readDataRecords(read: Read) {
+  return {
+    copyLease: await read(copyLeaseRecords),
+    directory: await read(directoryRecords),
+    identity: await read(identityRecords),
+    laterImage: await read(laterImageRecords),
+    lostHistory: await read(lostHistoryRecords),
+    pathSurvey: await read(surveyRecords),
+    slotLease: await read(slotLeases),
+    stackHome: await read(homeRecords),
+    unmounted: await read(unmountedRecords),
+  };
+}
+
+async function readBackupRecords(read: Read) {
   return {
     backupLineage: await read(backups.lineageRecords),
     backupVerification: await read(backups.verificationRecords),
@@ -144,8 +154,6 @@ async function readBackupRecords(
     backupPin: await read(backups.pinRecords),
     backupRepository: await read(backups.repositoryRecords),
     backupStatus: await read(backups.statusRecords),
-    laterImage: await read(laterImageRecords),
-    lostHistory: await read(lostHistoryRecords),
     barredImages: await read(barredRecords),
     imageWatch: await read(watchRecords),
     registryLimit: await read(limitRecords),

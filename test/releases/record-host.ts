@@ -19,14 +19,16 @@ import { startDockerRegistry } from "../lib/servers/docker-registry.ts";
 
 /** The first sample of 0.5.0, which added `up --local` and the later steps. */
 const firstWithAllSteps = "6aab1e94";
+/** The last release without protected data. */
+const lastWithoutProtection = "871faf7f";
 const name = "test-host";
 const settings =
   "--setting listen-users=0.0.0.0:4243 --setting listen-docker-api=unix:///run/swarm-api.sock";
 
 /** Copies the sample's files to `target`. */
 export async function recordHost(commit: string, target: string): Promise<void> {
-  const hasAllSteps =
-    (await run("git", ["merge-base", "--is-ancestor", firstWithAllSteps, commit])).status === 0;
+  const hasAllSteps = await isAncestor(firstWithAllSteps, commit);
+  const protection = (await isAncestor(commit, lastWithoutProtection)) ? "" : "protection";
   const release = await buildInstallTree(commit);
   await using cleanups = new AsyncDisposableStack();
   const hosts = await DebianHosts.start([name]);
@@ -45,13 +47,17 @@ export async function recordHost(commit: string, target: string): Promise<void> 
     await runOrThrow("cp", ["-r", release, host.pathOf("/srv/release")]);
     await ssh(`/srv/release/bin/swarmctl up --local ${settings}`);
     await ssh(
-      `${variables} ${fill} interruption backups fencing floating_ip adoption save_files faults`,
+      `${variables} ${fill} interruption backups fencing floating_ip ${protection} adoption save_files faults`,
     );
   } else {
     await runOrThrow(join(release, "bin/swarmctl"), ["up", name, ...settings.split(" ")], options);
     await ssh(`${fill} save_files`);
   }
   await runOrThrow("cp", ["-a", host.pathOf("/sample"), target]);
+}
+
+async function isAncestor(earlier: string, later: string): Promise<boolean> {
+  return (await run("git", ["merge-base", "--is-ancestor", earlier, later])).status === 0;
 }
 
 /** Returns the shell variables that name the images. */

@@ -130,7 +130,8 @@ async function fillSwarm(): Promise<object> {
   const nodeId = (await control.must("ListNodes", {})).nodes[0]?.id;
   await swarmctl(`cluster snapshot save ${sampleFiles.backup}`);
   control.close();
-  await node.stop();
+  // A node announces a graceful shutdown, and the backup would lack that write.
+  await node.stop("SIGKILL");
   return { recordedAtMs: Date.now(), nodeId, events };
 }
 

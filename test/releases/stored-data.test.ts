@@ -26,8 +26,10 @@ import { Remotes } from "../../packages/swarmd/src/shell/node/remotes.ts";
 import { Journal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { openStore, readObjects } from "../lib/swarm/stored-store.ts";
+import { openEmptyStore } from "./empty-store.ts";
 import { kinds, readBlobs, readRecords } from "./read-records.ts";
 import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
+import { writeStandaloneRecords } from "./write-standalone-records.ts";
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
 const unreleasedKinds: readonly string[] = [
@@ -79,6 +81,13 @@ test("every release has a sample", () => {
 test("every record kind is in a sample or is listed as unreleased", () => {
   const released = new Set(samples.flatMap(({ report }) => report.kinds));
   expect(kinds.toSorted()).toEqual([...released, ...unreleasedKinds].sort());
+});
+
+test("the recorder writes and reads a record of each unreleased kind", async () => {
+  const { client, view } = openEmptyStore("swarmctl");
+  await writeStandaloneRecords(client);
+  const records = await readRecords(view());
+  expect(unreleasedKinds.filter((kind) => !records[kind]?.length)).toEqual([]);
 });
 
 test.each(samples)(
@@ -213,8 +222,9 @@ function withUnreportedNodes(report: Report): Report {
     const meta = { createdAt: it.meta.createdAt };
     return [key, { ...it, meta, status: { ...it.status, ...unreported } }];
   });
-  // The restore also notes the period that it has lost, which registers that record's kind.
-  const added = { [`extension ${resourceKinds.lostHistory}`]: {} };
+  // The restore also notes the period that it has lost, which registers that record's kind unless the sample has it.
+  const isRegistered = report.kinds.includes(resourceKinds.lostHistory);
+  const added = isRegistered ? {} : { [`extension ${resourceKinds.lostHistory}`]: {} };
   return { ...report, objects: { ...added, ...Object.fromEntries(objects) } };
 }
 

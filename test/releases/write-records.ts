@@ -7,11 +7,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type ListEventsResponse, type Method, services } from "../../packages/proto/src/index.ts";
 import { createRecord } from "../../packages/proto/src/records.ts";
-import {
-  keyRecords,
-  newOffboarding,
-  offboardingRecords,
-} from "../../packages/spec/src/access/index.ts";
+import { keyRecords } from "../../packages/spec/src/access/index.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
 import {
@@ -21,21 +17,13 @@ import {
   imageRecords,
   tagKey,
   tagRecords,
-  watchRecords,
 } from "../../packages/spec/src/images/index.ts";
-import { directoryRecords, homeRecords } from "../../packages/spec/src/local-data/directories.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
-import { laterImageRecords } from "../../packages/spec/src/local-data/later-images.ts";
-import {
-  copyLeaseRecords,
-  unmountedRecords,
-} from "../../packages/spec/src/local-data/operations.ts";
-import { noSurvey, surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
+import { copyLeaseRecords } from "../../packages/spec/src/local-data/operations.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { claimKey, claimRecords, newClaim } from "../../packages/spec/src/records/ownership.ts";
-import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
-import { slotLeases } from "../../packages/swarmd/src/core/local-data/slot-leases.ts";
+import { blankMarker } from "../../packages/spec/src/records/volume-copies.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import {
   groupRecords,
@@ -44,10 +32,6 @@ import {
   newMachine,
 } from "../../packages/swarmd/src/core/records/node-groups.ts";
 import { warningRecords } from "../../packages/swarmd/src/core/records/warnings.ts";
-import {
-  barredRecords,
-  limitRecords,
-} from "../../packages/swarmd/src/core/releases/image-watch.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
@@ -57,6 +41,7 @@ import * as x509 from "../../packages/swarmd/src/shell/tls/x509.ts";
 import type { ControlCaller, ControlMethod } from "../../scripts/lib/swarm/control-caller.ts";
 import { leaseOf } from "./lease-of.ts";
 import { digestOf } from "./sample.ts";
+import { writeStandaloneRecords } from "./write-standalone-records.ts";
 
 export interface RunningRelease {
   /** The working directory of `swarmctl`. */
@@ -69,16 +54,15 @@ export interface RunningRelease {
 
 export async function writeRecords(release: RunningRelease): Promise<void> {
   await runCommands(release);
+  await useSafeDefaults(release);
   await configureGateway(release);
   await writeImage(release);
   await writeDirectly(release);
   await writeBackupRecords(release);
-  await writeHostRecords(release);
   const token = { role: "worker", ttl: { seconds: 3600 }, uses: 2, labels: { zone: "a" } };
   await ask(release.control, services.ExpiringTokens.CreateJoinToken, token);
   await writeUsers(release);
-  const removal = { ...newOffboarding, name: "gone", kept: ["a", "b"], isFinished: true };
-  await createRecord(toClient(release.control), offboardingRecords, "gone", removal);
+  await writeStandaloneRecords(toClient(release.control));
   await writeNotifications(release);
 }
 
@@ -90,7 +74,8 @@ async function writeNotifications({ control }: RunningRelease): Promise<void> {
     3_600_000,
     Date.now(),
   ];
-  const reasons = [{ why: "it is down", remedy: "start it" }];
+  const action = { kind: "activate", name: "gone" } as const;
+  const reasons = [{ why: "it is down", remedy: "start it", action }];
   const notice: notify.Notice = {
     id: "test-problem",
     kind: "node",
@@ -101,7 +86,8 @@ async function writeNotifications({ control }: RunningRelease): Promise<void> {
     openedAt: createdAt,
     closedAt: 0,
   };
-  const notices = [notice];
+  const notices = [{ ...notice, isWaiting: true, taskId: "test-task" }];
+  const image = { state: "outdated", tag: "app:1", digest: "sha256:2" } as const;
   const deployment = {
     author: "ci",
     cause: "deploy",
@@ -115,6 +101,9 @@ async function writeNotifications({ control }: RunningRelease): Promise<void> {
     periodMs,
     swarmName: "test-swarm",
     deployments: true,
+    logLines: true,
+    createdBy: "ci",
+    createdWith: "a".repeat(64),
     revisionIndex: 1_000_000,
   });
   await createRecord(client, notify.openProblemRecords, `${id}/node/gone`, {
@@ -125,7 +114,11 @@ async function writeNotifications({ control }: RunningRelease): Promise<void> {
     id: "test-message",
     number: 1,
     createdAt,
-    notices: [notice, { ...notice, id: "test-deployment", resolution: "superseded", deployment }],
+    notices: [
+      notice,
+      { ...notice, id: "test-deployment", resolution: "superseded", deployment },
+      { ...notice, id: "test-image", image },
+    ],
   });
 }
 
@@ -140,6 +133,7 @@ async function writeUsers({ control }: RunningRelease): Promise<void> {
   const grant = { role: "deployer", stacks: ["shop", "blog"], ...rights };
   await ask(control, services.Users.AddUser, { name: "ci", grant, keyId: "a".repeat(64) });
   await ask(control, services.Users.CreateLoginLink, { name: "ci" });
+  await ask(control, services.Users.CreateLoginLink, { name: "ci", isInvitation: true });
   const client = { issuer: "https://127.0.0.1:1", clientId: "swarm", scopes: ["groups"] };
   const rule = { name: "ops", kind: "people", claims: { groups: "ops" }, grant, ...client };
   await ask(control, services.Users.AddLoginRule, {
@@ -180,10 +174,46 @@ async function runCommands({ directory, swarmctl }: RunningRelease): Promise<voi
   }
 }
 
-/** No route exists, so the leader never contacts the ACME directory. */
+/** Comes second, so that the sample also has services that were created with Docker's defaults. */
+async function useSafeDefaults({ directory, swarmctl }: RunningRelease): Promise<void> {
+  const web = "{ image: example.test/blog:1, environment: { TITLE: $TITLE }, secrets: [key] }";
+  const secrets = "secrets: { key: { file: key } }";
+  writeFileSync(join(directory, "blog.yaml"), `services: { web: ${web} }\n${secrets}`);
+  writeFileSync(join(directory, ".env"), "TITLE=test");
+  writeFileSync(join(directory, "key"), "test data");
+  const create = "service create --no-resolve-image --name";
+  const image = "example.test/app:1";
+  const policies = "--protect-data --safe-updates --keep-digest --keep-identity --health-grace 1m";
+  const backup = "--backup-method live --backup-exclude /cache --backup-may-lag";
+  const mounts = "--mount type=volume,dst=/data --mount type=volume,dst=/cache";
+  for (const line of [
+    "cluster update default --defaults safe",
+    "stack deploy --detach --resolve-image never -c blog.yaml blog",
+    `${create} guarded ${policies} ${mounts} --mount-role /cache=scratch ${image}`,
+    `${create} saved ${backup} ${mounts} --keep-project ${image}`,
+    `${create} member --cluster members --mount type=volume,src=member,dst=/data ${image}`,
+    `${create} dropped --mount type=volume,src=dropped,dst=/data ${image}`,
+    "service rm dropped",
+    "stack lend blog device/@all:/dev/ttyUSB0 mount/test-node:/srv/media:ro",
+    "stop -f blog.yaml -p blog",
+  ]) {
+    await swarmctl(line);
+  }
+}
+
+/** No route exists, so the leader never contacts the ACME directory or the DNS provider. */
 async function configureGateway({ control }: RunningRelease): Promise<void> {
   const acme = { directoryUrl: "https://127.0.0.1:1/directory", email: "test@example.test" };
   await ask(control, services.Gateway.ConfigureAcme, { acme });
+  const dns = {
+    provider: "nsupdate",
+    server: "127.0.0.1:1",
+    domains: ["example.test"],
+    resolvers: ["127.0.0.1:1"],
+    timeoutMs: 60_000,
+  };
+  const credentials = 'key "test" { algorithm hmac-sha256; secret "dGVzdA=="; };';
+  await ask(control, services.Gateway.ConfigureAcmeDns, { dns, credentials });
   const [key, nowMs] = [x509.createPrivateKey(), Date.now()];
   const chainPem = x509.issueLeaf({
     authority: x509.createRootAuthority(nowMs),
@@ -260,24 +290,6 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await createRecord(client, leaseRecords, "test-job", { ownerId: "test-service", renewals: 3 });
   const lease = { operation: "import", name: "imported", nodeId, renewals: 3 } as const;
   await createRecord(client, copyLeaseRecords, "test-lease", lease);
-  const survey = { ...noSurvey, service: "db", path: "/srv/data", local: ["one"], empty: ["two"] };
-  await createRecord(client, surveyRecords, "test", survey);
-  await createRecord(client, lostHistoryRecords, "periods", {
-    periods: ["1000-2000"],
-    knownHosts: ["db.1 h1@2000"],
-  });
-  const later = { image: "db:2", name: "data", nodeId, hostname: "h1", staleSpec: "0/db:1" };
-  await createRecord(client, laterImageRecords, "test-service/1", later);
-  await writeImageWatch(client);
-  const unmounted = {
-    name: "former",
-    service: "db",
-    stack: "",
-    program: "db",
-    slot: 1,
-    target: "/data",
-  };
-  await createRecord(client, unmountedRecords, "former", unmounted);
   const warning = { count: 2, subject: "db", service: "", node: nodeId, message: "a warning" };
   await createRecord(client, warningRecords, "test", warning);
   await createRecord(client, stateful.drainRecords, nodeId, { startedAt: 1_700_000_000_000 });
@@ -294,12 +306,19 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     sourceId: nodeId,
     targetId: "test-target",
     skipsCopy: true,
+    acceptedRisks: ["drop:moved:/data"],
     phase: "done",
     copiedBytes: 5_000_000_000,
   });
   const place = { name: "Data", nodeId, hostname: "test-host" };
   const copy = planCopyRecord([], place, "reported", { dataId: "test-data", replaces: "a,b" });
-  await createRecord(client, copyRecords, copyKey(copy), copy);
+  await createRecord(client, copyRecords, copyKey(copy), {
+    ...copy,
+    isUnused: true,
+    isEmptied: true,
+    importedAt: 1_700_000_000_000,
+    splitFor: ["test-service"],
+  });
   // `stack deploy` stored one too, but a deployment record can be read only by comparing it with its intent.
   await leaseOf(client, "claimed", "intent").hold(async () => undefined);
 
@@ -315,6 +334,35 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   await containers.confirmRecord(client, record, "c".repeat(64));
   await recordVolumes(client, facts);
 }
+
+const site = { kind: "volume", name: "db", site: "test-node" } as const;
+const host = { nodeId: "test-node", hostname: "test-host" };
+/** No real restore has all of these at once. */
+const restoreProgress = {
+  steps: [
+    {
+      ...site,
+      ...host,
+      slot: 1,
+      state: "swapped",
+      staging: "test-staging",
+      users: [{ ...host, slot: 2 }],
+      isUnfilled: true,
+      sizes: { db: 1000 },
+      marker: { ...blankMarker, dataId: "test-data", generation: 1 },
+      givenUpIds: "a,b",
+    },
+  ],
+  kept: [{ ...site, ...host, keptAs: "db.replaced-1", isCertain: true }],
+  heldCopies: [{ ...site, hostname: "test-host", apartIds: ["test-target"] }],
+  reverts: [{ name: "db.replaced-0", nodeId: "test-node", subpath: "sub", target: "/data" }],
+  survivors: ["db/test-node"],
+  ownDataIds: ["test-data"],
+  acceptedRisks: ["replace:db:/data"],
+  openRisks: ["downgrade:db:/data"],
+  releasedAt: 1_700_000_000_000,
+  startsAll: true,
+} as const;
 
 /** These kinds need restic and an engine. The leader keeps a restore only while its service exists. */
 async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
@@ -333,7 +381,15 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
     ...backups.newCheck,
     checkedAt: savedAt,
   });
-  const status = { ...backups.newBackupStatus, ...saved, bytes: 5_000_000_000 };
+  const status = {
+    ...backups.newBackupStatus,
+    ...saved,
+    bytes: 5_000_000_000,
+    savedPaths: ["/srv/data"],
+    omissions: "test omission",
+    readBytes: 1000,
+    readSource: "db",
+  };
   await createRecord(client, backups.statusRecords, "db", status);
   const restore = {
     ...backups.newRestore,
@@ -342,6 +398,7 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
     phase: "done",
     batchId: "test-batch",
     lostVolumes: ["a", "b"],
+    ...restoreProgress,
   } as const;
   await createRecord(client, backups.restoreRecords, "db", restore);
   const recovery = {
@@ -380,45 +437,6 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
   await createRecord(client, claimRecords, claimKey(removed), { ...newClaim, ...removed });
 }
 
-/** The fake executor has no bind mounts and no fencing. */
-async function writeHostRecords({ control }: RunningRelease): Promise<void> {
-  const client = toClient(control);
-  const [nodeId, hostname, stack, path] = ["test-node", "test-host", "shop", "/srv/shop/data"];
-  await createRecord(client, homeRecords, stack, {
-    nodeId,
-    hostname,
-    directory: "/srv/shop",
-    userDirectory: "/srv/user",
-    paths: [path, "/srv/a,b"],
-    relativePaths: [path],
-    movedPaths: new Map([["/srv/old", path]]),
-    volumes: ["shop_data"],
-    services: ["web"],
-    exempt: ["proxy"],
-  });
-  await createRecord(client, directoryRecords, "test", {
-    nodeId,
-    hostname,
-    path,
-    target: "/data",
-    service: "shop_web",
-    stack,
-    isWritable: true,
-    isFile: false,
-    identity: "local:1",
-    formerHostnames: ["old-host"],
-  });
-  await createRecord(client, slotLeases, "test-task", {
-    serviceId: "test-service",
-    serviceName: "shop_ledger",
-    stack,
-    slot: 1,
-    nodeId,
-    durationMs: 300_000,
-    waitMs: 600_000,
-  });
-}
-
 export async function listEvents(control: ControlCaller): Promise<readonly object[]> {
   return ((await ask(control, services.Events.ListEvents, {})) as ListEventsResponse).events;
 }
@@ -441,18 +459,4 @@ async function ask(control: ControlCaller, method: Method, request: object): Pro
   const end = await control.ask(method, request);
   if (end.kind !== "ok") throw new Error(`${method.path} failed: ${end.message}`);
   return end.value;
-}
-
-async function writeImageWatch(client: Parameters<typeof createRecord>[0]): Promise<void> {
-  await createRecord(client, barredRecords, "shop/shop_db", { digests: ["sha256:3"] });
-  await createRecord(client, limitRecords, "registry.example:5000", { retryAt: 4e12, count: 2 });
-  await createRecord(client, watchRecords, "test-service", {
-    checks: [{ image: "app:1@sha256:1", latest: "sha256:2", error: "", failures: 0, checkedAt: 1 }],
-    barred: ["sha256:3"],
-    told: ["outdated@sha256:2"],
-    applied: ["sha256:1"],
-    failure: "a failure",
-    ticket: 2,
-    requestedAt: 3,
-  });
 }

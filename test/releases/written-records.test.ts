@@ -1,29 +1,10 @@
 // The samples show that this code reads what a release stored. These tests show that it writes the same names and
 // labels, which older clients and managers read.
 import { expect, test } from "vitest";
-import { RpcError } from "../../packages/swarmctl/src/client/rpc-error.ts";
-import { RefusalError } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import * as volumes from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
-import { ControlCaller } from "../../packages/swarmd/src/testing/control-caller.ts";
+import { openEmptyStore } from "./empty-store.ts";
 import { leaseOf } from "./lease-of.ts";
-
-/** A client of an empty store that throws the errors of one program. */
-function open(program: "swarmctl" | "swarmd") {
-  const api = new ControlCaller();
-  const call = async (method: "ListResources", request: object) => {
-    const outcome = api.call(method, request);
-    if (outcome.ok) return outcome.value;
-    if (program === "swarmd") throw new RefusalError(outcome.code, outcome.message);
-    throw new RpcError(outcome.code.toUpperCase().replace("-", "_") as never, outcome.message);
-  };
-  const stored = () =>
-    api.resultOf("ListResources", {}).resources.map(({ annotations, kind, payload }) => {
-      expect(payload).toBeUndefined();
-      return [kind, annotations.name, { ...annotations.labels }];
-    });
-  return { client: { call } as never, stored };
-}
 
 const facts = {
   name: "Web^1",
@@ -35,7 +16,7 @@ const facts = {
 };
 
 test("the last of two concurrent deployments owns the record", async () => {
-  const { client, stored } = open("swarmctl");
+  const { client, stored } = openEmptyStore("swarmctl");
   const claim = (intent: number) => leaseOf(client, "Shop", intent).hold(async () => undefined);
   await Promise.all([claim(1), claim(2)]);
   // The SHA-256 digest of "2".
@@ -46,7 +27,7 @@ test("the last of two concurrent deployments owns the record", async () => {
 });
 
 test("a container's record gets its ID label only when it is confirmed", async () => {
-  const { client, stored } = open("swarmd");
+  const { client, stored } = openEmptyStore("swarmd");
   const create = () => containers.createRecord({ swarm: client } as never, facts);
   const record = await create();
   const names = ["swarmkit.ts.container", "swarmkit.ts.container/^Web^^1"];
@@ -68,7 +49,7 @@ test("a container's record gets its ID label only when it is confirmed", async (
 });
 
 test("a volume's location lists its nodes in the order of first use", async () => {
-  const { client, stored } = open("swarmd");
+  const { client, stored } = openEmptyStore("swarmd");
   const names = ["swarmkit.ts.volume-location", "swarmkit.ts.volume-location/^Data"];
   for (const nodeId of ["b", "a", "b"]) await volumes.recordVolumes(client, { ...facts, nodeId });
   expect(stored()).toEqual([[...names, { nodes: "b,a", project: "shop" }]]);
