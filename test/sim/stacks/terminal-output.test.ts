@@ -155,6 +155,12 @@ test("a failed deployment, and its rollback", async () => {
   expect(text).toMatch(/✔ Rolled back shop<\/> \(revision 3, \S+\): <cyan>http:.*\n$/);
 });
 
+test("the count of a service that was rolled back says so", async () => {
+  const policy = "deploy: { update_config: { failure_action: rollback } }";
+  const { text } = await show(await deployed(pulled), `${crashing}, ${policy}`);
+  expect(text).toContain("<red>✘</> shop_web: 1/1 tasks running (rolled back)\n");
+});
+
 test("a failed build shows its whole log", async () => {
   const shop = new Shop();
   shop.isBuildBroken = true;

@@ -89,8 +89,11 @@ export class RolloutOutput {
     const nextRun = isCronJob(service.spec) ? describeNextRun(service, now()) : "";
     const text = nextRun || formatCounts(service, progress.instances);
     const steps = nextRun ? [{ kind: "info", text } as const] : this.#takeReplicas(watched);
+    const { kind } = progress.verdict;
+    // After a rollback, the count alone looks like a success.
+    const outcome = kind === "rolled-back" ? " (rolled back)" : "";
     if (terminal === undefined) this.#print(steps, [text]);
-    else if (progress.verdict.kind !== "done") this.#print(steps, [`${marks.bad} ${text}`]);
+    else if (kind !== "done") this.#print(steps, [`${marks.bad} ${text}${outcome}`]);
     else if (!isUnchanged || this.#awaited.has(id)) this.#print(steps, [`${marks.good} ${text}`]);
   }
 
