@@ -66,6 +66,22 @@ test.each([
 );
 
 test.each([
+  [0, "", true, ["m1"]],
+  [0, "", undefined, []],
+  [0, docker, true, []],
+  [1, "--setting log-level=debug", false, []],
+])(
+  "with %i nodes, the flags %j and the answer %s, safe defaults survive an interruption on %j",
+  async (before, flags, answer, expected) => {
+    const swarm = someHosts(new FakeSwarmHosts(1, 1), before);
+    swarm.features = "safe-defaults";
+    await up(swarm, `--managers 1 ${flags}`, answer);
+    const starts = swarm.scripts.filter(([, script]) => script.includes("restart_swarmd"));
+    expect(starts.flatMap(([host, it]) => (it.includes(safe) ? host : []))).toEqual(expected);
+  },
+);
+
+test.each([
   [0, sticky, "the installed release has no safe defaults"],
   [1, "", "run 'swarmctl cluster update --sticky-volumes'"],
 ])(

@@ -216,7 +216,11 @@ async function carryOut(
   await prepareHosts(context, runner, prepared);
   const isChosen = choice.defaults !== undefined || choice.stickyVolumes !== undefined;
   const configure = (nodes: readonly Node[]) => applyDefaults(context, { nodes, swarm }, choice);
-  const run = new UpRun(runner, { ...prepared, configure: isChosen ? configure : undefined });
+  const run = new UpRun(runner, {
+    ...prepared,
+    configure: isChosen ? configure : undefined,
+    impliesSafeDefaults: choice.isImplied,
+  });
   const unrestored = await run.run();
   const own = plan.hosts.find(({ host, role }) => role === "manager" && isLocal(host.wanted))?.host
     .wanted;

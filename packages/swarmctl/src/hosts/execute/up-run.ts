@@ -45,6 +45,8 @@ export interface UpRunOptions {
   readonly swarm: SwarmAccess;
   /** Changes the swarm's settings before hosts join, so that no task can leave its data in between. */
   readonly configure?: ((nodes: readonly Node[]) => Promise<void>) | undefined;
+  /** Whether a new swarm gets safe defaults although no flag asks for them. */
+  readonly impliesSafeDefaults?: boolean | undefined;
 }
 
 export class UpRun {
@@ -169,6 +171,7 @@ export class UpRun {
       replacedDigest: host.settingsDigest,
       isMember,
       health,
+      setsSafeDefaults: membership === "init" && this.#options.impliesSafeDefaults,
     });
     await this.#restarts.restart(plan, "start", step);
     this.#runner.progress.say(

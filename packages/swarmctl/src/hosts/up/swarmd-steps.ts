@@ -163,7 +163,16 @@ export interface StartOptions {
   readonly health: HealthCheck;
   /** The recovery kit that `settings` name. */
   readonly kit?: string | undefined;
+  /** Whether the swarm that this host initializes gets safe defaults. */
+  readonly setsSafeDefaults?: boolean | undefined;
 }
+
+/**
+ * Part of the start, which finishes without a connection, because a later run cannot tell a new swarm from one that must
+ * keep Docker's defaults. `applyDefaults` handles a failure, such as that of a release without the flag.
+ */
+const safeDefaultsScript =
+  "swarmctl --timeout 10s cluster update --defaults=safe >/dev/null 2>&1 </dev/null || true\n";
 
 /**
  * Removes the join settings, so that the token cannot be read from the host. Keeps the mtime, which tells whether swarmd
@@ -180,7 +189,7 @@ export const removeJoinSettingsStep: Step = { script: beginScript + removeJoinSe
 
 /** Starts swarmd with new settings. If it does not become healthy, the old file is restored and the step fails. */
 export function startStep(options: StartOptions): Step {
-  const { health, isMember, kit, replacedDigest, settings } = options;
+  const { health, isMember, kit, replacedDigest, setsSafeDefaults, settings } = options;
   const begin = `${beginScript}${takeLockScript}${restartFunction(health)}`;
   const enable = `answer=$(systemctl enable swarmd.service 2>&1) || fail "$answer"\n`;
   if (settings === undefined) {
@@ -201,7 +210,7 @@ export function startStep(options: StartOptions): Step {
   rm ${pendingFile}
   fail "$reason ($outcome)"
 fi
-${isMember ? "" : removeJoinSettingsScript}rm -f ${pendingFile} ${previousFile}
+${setsSafeDefaults ? safeDefaultsScript : ""}${isMember ? "" : removeJoinSettingsScript}rm -f ${pendingFile} ${previousFile}
 ${printStatusScript}`;
   const kitLine = kit === undefined ? "" : `${Buffer.from(kit).toString("base64")}\n`;
   return { script, input: Buffer.concat([Buffer.from(kitLine), settings]), changesSettings: true };
