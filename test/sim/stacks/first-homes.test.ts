@@ -83,19 +83,22 @@ test.each([
   expect(output.includes("rollback")).toBe(fate === "missing");
 });
 
-test("--lenient deploys without the checkout's files, and says so", async () => {
-  const { exitCode, stderr } = await deploy(await start(), " --lenient", namesake);
-  expect(exitCode).toBe(0);
-  expect(stderr).toContain("starts empty");
+test("--lenient deploys without the checkout's files only if they are not protected", async () => {
+  const hosts = await start();
+  const refused = await deploy(hosts, " --lenient", namesake);
+  expect(refused.stderr).toContain("--accept-risk drop:shop_web:/data");
+  expect([refused.exitCode, hosts.tasks]).toEqual([1, []]);
+  const { exitCode, stderr } = await deploy(new AnsweringHosts(), " --lenient", namesake);
+  expect([exitCode, stderr]).toEqual([0, expect.stringContaining("./data has no files")]);
 });
 
-test("--lenient warns of a new directory whose files a settled home lacks", async () => {
+test("--lenient does not accept a new directory whose files a settled home lacks", async () => {
   const hosts = await start();
   await hosts.ctl("stack deploy", compose, namesake);
   await hosts.writeFiles(`${namesake.dir}/data`);
   const file = compose.replace("['./data:/data']", "['./data:/data', './more:/more']");
   const files = { "compose.yaml": file, "more/file": "1" };
   const result = await hosts.run({ line: "stack deploy --lenient", files, checkout: namesake });
-  expect(result.stderr).toContain("./more has no files");
-  expect(result.exitCode).toBe(0);
+  expect(result.stderr).toContain("--accept-risk drop:shop_web:/more");
+  expect(result.exitCode).toBe(1);
 });

@@ -67,14 +67,15 @@ test.each([
   expect([exitCode, copied], stderr).toEqual([0, ""]);
 });
 
-test("--lenient is advised only once it waives no risk", async () => {
+test("--lenient is advised only once the risks are accepted", async () => {
   const { deploy } = await start();
   const run = (flags: string) => deploy("./data:/d ./conf:/c:ro", "data/m conf/m", flags);
   const { stderr } = await run("");
   expect(stderr).toMatch(/\.\/conf, \.\/data have no files.*--accept-risk drop:shop_s0:\/d/s);
   expect(stderr).not.toContain("--lenient");
   expect((await run(" --accept-risk drop:shop_s0:/d")).stderr).toContain("--lenient deploys");
-  expect((await run(" --lenient --detach")).exitCode).toBe(0);
+  expect((await run(" --lenient --detach")).exitCode).toBe(1);
+  expect((await run(" --lenient --detach --accept-risk drop:shop_s0:/d")).exitCode).toBe(0);
 });
 
 test("only a mount that is added later is compared again", async () => {

@@ -74,8 +74,7 @@ export async function findGaps(
   const isLacking = lacking.length === nodes.length && lacking.some((it) => it.isCertain);
   // Without protection, a directory with any entry has always been accepted.
   const isExcused = !isProtected(mount, facts) && lacking.some((it) => it.hasFiles);
-  // --lenient has always deployed without the checkout's files.
-  const isRisk = isNew && !facts.isLenient && isProtectedData(mount, facts);
+  const isRisk = isNew && isProtectedData(mount, facts);
   const judge = (): Gap["outcome"] => {
     if (!isLacking || isExcused) return "warning";
     if (isRisk) return "risk";
@@ -95,10 +94,10 @@ export async function reportGaps(
   const isOpen = (gap: Gap): boolean =>
     gap.outcome === "risk" && !context.acceptedRisks?.includes(nameDrop(gap));
   const open = [...new Set(gaps.filter(isOpen).map(nameDrop))];
-  // A user who follows another refusal's advice to add --lenient would never see the risks.
-  const isRefused =
-    problems.count("error") + problems.count("unsupported") > 0 ||
-    gaps.some(({ outcome }) => outcome === "refusal");
+  // A refused deployment asks about no risk, so the refusal names the missing files.
+  const needsLenient =
+    problems.count("unsupported") > 0 || gaps.some(({ outcome }) => outcome === "refusal");
+  const isRefused = problems.count("error") > 0 || (needsLenient && !facts.isLenient);
   const groups = Map.groupBy(
     gaps,
     (it) => `${it.source?.id} ${it.isCertain || it.outcome !== "warning"}`,
