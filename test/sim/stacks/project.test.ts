@@ -342,6 +342,27 @@ test("restart does not release the version of a paused update to the other repli
   expect(project.service("web").spec).toEqual(spec);
 });
 
+test.each([
+  ["rollback", "web:1"],
+  ["resume", "web:2"],
+])("a service that was stopped in a paused update starts after a %s", async (verb, image) => {
+  const web = { image: "web:1", deploy: { replicas: 3, update_config: { delay: "20s" } } };
+  const project = await deployed({ web });
+  project.write({ web: { ...web, image: "web:2", command: crashingCommand } });
+  await project.type("deploy", 7);
+  await project.type("stop");
+  for (const line of ["start", "restart"])
+    expect(await project.type(line, 1)).toContain(`swarmctl service ${verb} shop_web`);
+  expect(project.service("web").spec.replicated?.replicas).toBe(0);
+  await project.type(`service ${verb} shop_web`);
+  await project.type("start --detach");
+  const { replicated, task } = project.service("web").spec;
+  expect([replicated?.replicas, task.container?.image]).toEqual([
+    3,
+    expect.stringContaining(image),
+  ]);
+});
+
 describe("rolling back one service", () => {
   async function released(...tags: readonly number[]): Promise<Project> {
     const project = new Project();

@@ -2,9 +2,9 @@
 
 import { findRecord } from "@swarmkit/proto/records";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isStopped } from "@swarmkit/spec";
+import { isJob, isStopped, isUpdatePaused } from "@swarmkit/spec";
 import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
-import { isCronJob } from "@swarmkit/spec/releases";
+import { isCronJob, isUpdateHeld } from "@swarmkit/spec/releases";
 import { dependenciesOf } from "@swarmkit/spec/stack";
 import { formatRestoreCommand, wireTexts } from "@swarmkit/spec/text";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -110,6 +110,20 @@ export async function checkNotRestoring(
         : `run '${formatRestoreCommand(name, restore)}' to finish it; 'swarmctl backup status' has the cause`,
     });
   }
+}
+
+/** Throws CliError if new tasks could get a version that has failed or is on trial. */
+export function checkNotPaused(verb: string, service: Service): void {
+  if (!isUpdatePaused(service)) return;
+  // A paused rollback starts the restored version, and a stopped service has no working replica to lose.
+  if (isStopped(service.spec) && service.updateStatus?.state === "ROLLBACK_PAUSED") return;
+  const name = serviceName(service);
+  const [state, next] = isUpdateHeld(service) ? ["held", "promote"] : ["paused", "resume"];
+  throw new CliError("failed", {
+    what: `cannot ${verb} ${name}`,
+    why: `its update is ${state}, and new tasks could get that update's version`,
+    remedy: `first run 'swarmctl service rollback ${name}', or 'swarmctl service ${next} ${name}'`,
+  });
 }
 
 /** Groups the services so that each comes after those that it depends on. A cycle is one group. */

@@ -10,6 +10,7 @@ import { StackWait } from "../../stack/apply/stack-wait.ts";
 import { findChanged, servicesArgument } from "./find-services.ts";
 import {
   applyTransition,
+  checkNotPaused,
   checkNotRestoring,
   inDependencyOrder,
   type LifecycleFlags,
@@ -36,6 +37,7 @@ export const projectStart: AnyCommand = defineCommand<LifecycleFlags>({
       for (const other of all) if (dependenciesOf(spec).has(serviceName(other))) needed.add(other);
     await checkNotRestoring(context, "start", [...needed]);
     const groups = inDependencyOrder([...needed].filter(({ spec }) => isStopped(spec)));
+    for (const service of groups.flat()) checkNotPaused("start", service);
     if (groups.length === 0 && flags.quiet !== true) context.write("No service is stopped\n");
     await applyTransition(context, flags, { verb: "Starting", groups, change: toStarted });
     if (flags.detach !== true) await awaitOthers(context, [...needed], flags.quiet === true);
