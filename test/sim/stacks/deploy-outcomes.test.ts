@@ -73,6 +73,22 @@ describe("a paused update", () => {
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining("resumes the paused update")]);
     expect(listRunning(world)).toEqual(Array(3).fill("shop_web box:2"));
   });
+
+  test("of a stack rollback resumes with the next one, once its cause is fixed", async () => {
+    const world = new DeployWorld();
+    world.isCauseFixed = true;
+    for (const service of [crashing, "image: box:3"]) await world.run(three(service));
+    world.isCauseFixed = false;
+    const rollback = { line: "stack rollback shop", files: {} };
+    for (let attempt = 1; attempt <= 3; attempt += 1)
+      expect((await world.run(rollback)).exitCode).toBe(7);
+    expect(listRunning(world).filter((task) => task.endsWith("box:3"))).toHaveLength(2);
+    world.isCauseFixed = true;
+    world.advance(60_000);
+    const { exitCode, stderr } = await world.run(rollback);
+    expect(exitCode, stderr).toBe(0);
+    expect(listRunning(world)).toEqual(Array(3).fill("shop_web box:2"));
+  });
 });
 
 test("a permanently failed task runs again", async () => {

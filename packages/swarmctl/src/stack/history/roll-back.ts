@@ -108,7 +108,7 @@ export async function applyRollback(
         options,
       );
       // A service that an earlier attempt has restored may still need the services that are removed next.
-      await awaitUnchanged(context, { present, stack, steps, wait }, options);
+      await awaitUnchanged(context, { lease, present, stack, steps, wait }, options);
     } catch (error) {
       await lease.checkAfter(error);
       throw error;
