@@ -27,7 +27,8 @@ interface Selection {
 export interface LogSearch {
   /** The names that the user gave, for error messages. */
   readonly what: string;
-  readonly flags: FlagValues<LogFlags>;
+  /** With `needsArchive`, `--tail` also reads the logs of removed tasks. */
+  readonly flags: FlagValues<LogFlags> & { readonly needsArchive?: boolean };
   readonly select: () => Promise<readonly Selection[]>;
   /** Search even if no flag asks for it, because there is no current task. */
   readonly isRemoved?: boolean;
@@ -39,7 +40,7 @@ export interface LogSearch {
 export async function showLogSearch(context: CommandContext, search: LogSearch): Promise<boolean> {
   const { flags, isRemoved = false } = search;
   checkFlags(flags);
-  const isRange = flags.since !== undefined && !flags.tail;
+  const isRange = flags.since !== undefined && (!flags.tail || flags.needsArchive === true);
   if (flags.follow === true || !(isRange || isRemoved || needsSearch(flags))) return false;
   try {
     const { gaps, notFound } = await printMatches(context, search);

@@ -49,10 +49,10 @@ export const projectLogs: AnyCommand = defineCommand<Flags>({
       throw usageError(`cannot select ${sidecar}`, why, "name only the sidecar, or only services");
     }
     // A stopped service has no tasks, and only a search by time reads the logs that their nodes have kept.
-    const needsArchive =
-      !flags.follow && !flags.tail && members.some(({ service }) => isStopped(service.spec));
+    const needsArchive = !flags.follow && members.some(({ service }) => isStopped(service.spec));
     const own = {
       ...flags,
+      needsArchive,
       since: flags.since ?? (needsArchive ? epoch : undefined),
       container: sidecar ?? flags.container,
       raw: flags.raw ?? flags.noLogPrefix,

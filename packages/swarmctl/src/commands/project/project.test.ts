@@ -87,7 +87,10 @@ test("ps shows what runs now", async () => {
 test.each([
   ["logs mail", true],
   ["logs", true],
+  ["logs --tail 5 mail", true],
+  ["logs -n 5 --since 1h", true],
   ["logs web", false],
+  ["logs --tail 5 web", false],
 ])("%s searches the logs that nodes have kept: %s", async (line, searches) => {
   let hasSearched = false;
   async function* searchLogs() {
