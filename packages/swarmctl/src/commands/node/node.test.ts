@@ -1,3 +1,4 @@
+import { wireTexts } from "@swarmkit/spec/text";
 import { describe, expect, test } from "vitest";
 import { RpcError } from "../../client/rpc-error.ts";
 import { aNode, aTask } from "../../testing/builders.ts";
@@ -152,6 +153,16 @@ describe("node", () => {
     const { calls } = await runSwarmctl("node ls -q", { handlers });
     expect(calls.map(({ method }) => method)).toEqual(["ListNodes"]);
   });
+});
+
+test("remove gives the remedy for a node with too many unfinished tasks", async () => {
+  const RemoveNode = () => {
+    throw new RpcError("UNKNOWN", wireTexts.entryTooLarge.format());
+  };
+  const { exitCode, stderr } = await runSwarmctl("node rm -f b", {
+    handlers: { ...handlers, RemoveNode },
+  });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("'swarmctl node drain b'")]);
 });
 
 test("update changes availability, role and labels as the flags specify", async () => {

@@ -1,3 +1,6 @@
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { wireTexts } from "@swarmkit/spec/text";
+import { CliError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { submit } from "../../operations/admission.ts";
@@ -35,7 +38,15 @@ export const nodeRemove: AnyCommand = defineCommand<Flags>({
     });
     await removeEach(context, names, async (wanted) => {
       const node = await findNode(context, wanted);
-      await submit(context, "RemoveNode", { nodeId: node.id, force });
+      await submit(context, "RemoveNode", { nodeId: node.id, force }).catch((error: unknown) => {
+        if (!(error instanceof RpcError && wireTexts.entryTooLarge.parse(error.message)))
+          throw error;
+        throw new CliError("failed", {
+          what: `cannot remove node ${wanted}`,
+          why: `its unfinished tasks do not fit in one change (${error.message})`,
+          remedy: `first run '${formatShellLine(["swarmctl", "node", "drain", wanted])}' or, if the node is down, wait until its tasks are ORPHANED, which takes 24 hours`,
+        });
+      });
       printFindings(
         context,
         copies.filter(({ nodeId }) => nodeId === node.id),
