@@ -29,6 +29,21 @@ test("the manager of the context drains a worker and removes its node", async ()
   ]);
 });
 
+test.each([
+  ["w1", "789,790/udp on sk-wg  ALLOW IN  Anywhere  # swarmkit", true],
+  ["w1", "22/tcp  ALLOW IN  Anywhere", false],
+  ["m1 w1", "789,790/udp on sk-wg  ALLOW IN  Anywhere  # swarmkit", false],
+])(
+  "down %s with the ufw rule %j mentions the other nodes' rules: %s",
+  async (names, ufw, tells) => {
+    const swarm = new FakeSwarmHosts(1, 1);
+    swarm.member("w1").facts = { ufw };
+    const options = { hosts: swarm.access, environment: { SWARM_HOST: "ssh://m1" } };
+    const { exitCode, stderr } = await runSwarmctl(`down ${names} --yes`, options);
+    expect([exitCode, stderr.includes("may still allow 10.0.0.2;")]).toEqual([0, tells]);
+  },
+);
+
 test("data that would be lost with a host is reported before anything changes", async () => {
   const swarm = new FakeSwarmHosts(1, 1);
   const spec = {

@@ -204,7 +204,7 @@ async function askFirst({ confirm }: CommandContext, question: string): Promise<
 function report(
   { tell, widthMax, write }: CommandContext,
   { failures, listed, removed }: DownRun,
-  { former, hosts, staying }: DownPlan,
+  { endsSwarm, former, hosts, staying }: DownPlan,
 ): void {
   const rows = hosts.map((host) => [
     host.wanted.name,
@@ -212,6 +212,13 @@ function report(
     host.facts.installation?.version ?? host.facts.swarmdVersion ?? "",
   ]);
   write(formatTable({ columns: ["Host", "Status", "Version"], rows }, widthMax));
+  // `up` adds the tunnel's rule together with the rules for the other nodes.
+  const allowed = [...removed].filter((it) => it.hasTunnelRule).map(({ address }) => address);
+  if (allowed.length > 0 && !endsSwarm) {
+    tell(
+      `Note: ufw on the remaining nodes may still allow ${allowed.join(", ")}; on each node, find those rules with 'ufw status numbered', and remove them with 'ufw delete NUMBER'\n`,
+    );
+  }
   if (listed.length > 0) {
     const commands = [
       ...listed.flatMap(({ id, isManager }) =>
