@@ -212,7 +212,7 @@ test("a certificate that expired before the grace period requires manual recover
 
   worker.start();
   await worker.waitUntilEnded();
-  expect(worker.logOfThisRun()).toMatch(/--certexpiry-grace.* \[certificate-expired\]/);
+  expect(worker.logOfThisRun()).toMatch(/--cert-expiry-grace.* \[certificate-expired\]/);
   await own.local.mustCtl("cluster", "update", "default", "--certexpiry-grace", "48h");
   worker.start();
   await worker.waitUntilReady();

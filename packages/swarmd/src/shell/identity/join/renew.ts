@@ -77,7 +77,7 @@ function isFinal(error: unknown): error is RpcError {
 export function expiredError(nodeId: string, reason: string): SwarmdError {
   const message =
     `the certificate of this node (${nodeId}) has expired and cannot be renewed: ${reason}; ` +
-    "extend the grace period with `swarmctl cluster update default --certexpiry-grace`, or remove the node and " +
+    "extend the grace period with `swarmctl cluster update default --cert-expiry-grace`, or remove the node and " +
     "rejoin it with an empty --state-dir";
   return new SwarmdError("certificate-expired", message);
 }
