@@ -2,10 +2,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { countSwarmsPerCore, type Job, listFullJobs, listGateJobs, type Stage } from "./jobs.ts";
 import type { JobResult } from "./run-jobs.ts";
+import { listProjectFiles } from "./test-groups.ts";
 
 export interface Duration {
   readonly seconds: number;
-  /** The length of the job's test file when it was measured. */
+  /** The length of the job's test files when it was measured. */
   readonly lines?: number;
 }
 
@@ -13,6 +14,8 @@ export interface Duration {
 export type Durations = Readonly<Record<string, Duration>>;
 
 const durationsPath = "test/durations.json";
+/** Sharding estimates each job many times. */
+const lineCounts = new Map<string, number>();
 
 export function toKey({ isOfGate, name }: Job): string {
   return isOfGate ? `gate: ${name}` : name;
@@ -30,8 +33,8 @@ export function recordDurations(results: readonly JobResult[]): void {
   );
   const durations = { ...readDurations() };
   for (const { job, seconds } of measured) {
-    const lines = job.file === undefined ? {} : { lines: countLines(job.file) };
-    durations[toKey(job)] = { seconds: Math.ceil(seconds), ...lines };
+    const lines = countLines(job);
+    durations[toKey(job)] = { seconds: Math.ceil(seconds), ...(lines > 0 && { lines }) };
   }
   const rows = [...listGateJobs(), ...listFullJobs("0")]
     .map(toKey)
@@ -40,11 +43,10 @@ export function recordDurations(results: readonly JobResult[]): void {
   writeFileSync(durationsPath, `{\n${rows.sort().join(",\n")}\n}\n`);
 }
 
-/** A file that has grown since it was measured is assumed to take longer in proportion. */
+/** Tests that have grown since they were measured are assumed to take longer in proportion. */
 export function estimateSeconds(job: Job, durations: Durations): number {
   const { seconds = 0, lines } = durations[toKey(job)] ?? {};
-  if (job.file === undefined || lines === undefined) return seconds;
-  return seconds * Math.max(1, countLines(job.file) / lines);
+  return lines === undefined ? seconds : seconds * Math.max(1, countLines(job) / lines);
 }
 
 /** How long the runner takes for these jobs on two cores. */
@@ -83,8 +85,16 @@ export function splitIntoShards(
   return shards.map((shard) => shard.jobs);
 }
 
-function countLines(file: string): number {
-  return readFileSync(file, "utf8").split("\n").length - 1;
+function countLines({ file, project }: Job): number {
+  const key = project ?? file;
+  if (key === undefined) return 0;
+  const count =
+    lineCounts.get(key) ??
+    (project ? listProjectFiles(project) : [key])
+      .map((path) => readFileSync(path, "utf8").split("\n").length - 1)
+      .reduce((sum, lines) => sum + lines, 0);
+  lineCounts.set(key, count);
+  return count;
 }
 
 function formatDuration(duration: object): string {

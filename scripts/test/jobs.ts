@@ -7,6 +7,7 @@ import {
   fullSeedRanges,
   gateTests,
   listSwarmTests,
+  type SharedProject,
   seedsTest,
   slowTests,
   volumeSequencesTest,
@@ -31,6 +32,8 @@ export interface Job {
   readonly environment?: Readonly<Record<string, string>>;
   /** The test file, if the job runs only one. */
   readonly file?: string;
+  /** The Vitest project, if the job runs all of it or a part. */
+  readonly project?: SharedProject;
   /** Printed after a failure. */
   readonly remedy?: string;
 }
@@ -43,6 +46,7 @@ export function countSwarmsPerCore(jobs: readonly Job[]): number {
 const seedJobCount = 4;
 const seedsPerJob = 250;
 const volumeJobCount = 2;
+const caseJobCount = 4;
 const backupSequenceCount = 200;
 
 export function describeJob({ name, variant }: Job): string {
@@ -50,7 +54,7 @@ export function describeJob({ name, variant }: Job): string {
 }
 
 export function listGateJobs(): readonly Job[] {
-  return [...listQuickJobs([]), ...gateTests.map(toSwarmJob)].map((job) => ({
+  return [...listQuickJobs(), ...gateTests.map(toSwarmJob)].map((job) => ({
     ...job,
     isOfGate: true,
   }));
@@ -73,7 +77,17 @@ export function listFullJobs(codeHash: string): readonly Job[] {
   for (const [file, range] of Object.entries(fullSeedRanges))
     seeds.push({ ...toSeedsJob(file, file, range), isExtraSample: true });
   const swarms = listSwarmTests().map(toSwarmJob);
-  return [...listQuickJobs(["--project=cases"]), ...seeds, ...slowTests.map(toFileJob), ...swarms];
+  const simulations = [...seeds, ...listCaseJobs(), ...slowTests.map(toFileJob)];
+  return [...listQuickJobs(), ...simulations, ...swarms];
+}
+
+/** The tables share their processes, because most of them take little longer than loading the modules. */
+function listCaseJobs(): readonly Job[] {
+  return Array.from({ length: caseJobCount }, (_, index) => {
+    const shard = `${index + 1}/${caseJobCount}`;
+    const command = ["nice", "-n", "19", ...vitest("--project=cases", `--shard=${shard}`)];
+    return { name: `cases ${shard}`, project: "cases", stage: "simulation", command };
+  });
 }
 
 /** The steps of a swarm test share one swarm, so the steps after a failure would only time out. */
@@ -91,22 +105,22 @@ export function onEngine(job: Job, { path }: UnpackedEngine): Job {
   return { ...job, environment: { ...job.environment, PATH: `${path}:${process.env["PATH"]}` } };
 }
 
-function listQuickJobs(moreSimulations: readonly string[]): readonly Job[] {
-  const run = (name: string, workers: number): readonly string[] => [
-    "vitest",
-    "run",
-    `--maxWorkers=${workers}`,
-    `--project=${name}`,
-  ];
-  const projects = [
-    { name: "unit", command: run("unit", 1) },
+function listQuickJobs(): readonly Job[] {
+  const toJob = (project: SharedProject, workers: number, ...prefix: readonly string[]): Job => ({
+    name: project,
+    project,
+    stage: "quick",
+    command: [...prefix, "vitest", "run", `--maxWorkers=${workers}`, `--project=${project}`],
+  });
+  return [
+    ...staticChecks.map((check): Job => ({ ...check, stage: "quick" })),
+    toJob("unit", 1),
     // The I/O tests spend much of their time waiting, and would otherwise finish last.
-    { name: "io", command: run("io", 2) },
-    { name: "tidy", command: run("tidy", 1) },
-    // The simulations outlast all other jobs. They have no real timeouts, so they take whatever those leave idle.
-    { name: "sim", command: ["nice", "-n", "19", ...run("sim", 2), ...moreSimulations] },
+    toJob("io", 2),
+    toJob("tidy", 1),
+    // The simulations have no real timeouts, so they take whatever the other jobs leave idle.
+    toJob("sim", 2, "nice", "-n", "19"),
   ];
-  return [...staticChecks, ...projects].map((job) => ({ ...job, stage: "quick" }));
 }
 
 function toFileJob(file: string): Job {

@@ -38,28 +38,37 @@ export const fullSeedRanges: Readonly<Record<string, string>> = {
   "test/sim/stacks/safe-updates.test.ts": "0+400",
 };
 
-/** The largest tables of simulated cases. Only the full suite's `sim` job runs them. */
+function listSimulations(directory: string, names: string): readonly string[] {
+  return names.split(/\s+/).map((name) => `test/sim/${directory}/${name}.test.ts`);
+}
+
+/** The tables of simulated cases that take more than about two seconds. Only the full suite runs them. */
 export const caseTables: readonly string[] = [
-  "test/sim/safe-data/cases-seeded.test.ts",
-  "test/sim/safe-data/cases.test.ts",
-  "test/sim/safe-data/directory-moves.test.ts",
-  "test/sim/safe-data/imports.test.ts",
-  "test/sim/safe-data/restore-cases.test.ts",
-  "test/sim/stacks/complete-backups.test.ts",
-  "test/sim/stacks/deploy-outcomes.test.ts",
-  "test/sim/stacks/directories.test.ts",
-  "test/sim/stacks/recovered-data.test.ts",
-  "test/sim/stacks/removed-services.test.ts",
-  "test/sim/stacks/restore-leaders.test.ts",
-  "test/sim/stacks/stored-authority.test.ts",
-  "test/sim/stacks/stored-releases.test.ts",
-  "test/sim/volumes/anonymous-volumes.test.ts",
-  "test/sim/volumes/backups.test.ts",
+  ...listSimulations(
+    "safe-data",
+    `cases cases-seeded cluster-restores directory-moves global-cases imports later-nodes readers restore-cases
+     separate-copies user-copies`,
+  ),
+  ...listSimulations(
+    "stacks",
+    `admission budget cluster-placement complete-backups credentials data-risks deploy-outcomes directories
+     failed-releases first-homes history image-updates interrupted-commands kept-digests loans old-copies
+     outdated-copies paused-updates project protected-placement recovered-data releases removed-services
+     restore-leaders restore-scope shared-directories stored-authority stored-edits stored-projects stored-releases
+     templated-sources way-back`,
+  ),
+  ...listSimulations(
+    "volumes",
+    `accidents/replacement anonymous-backups anonymous-volumes backups cases changed-containers configuration-files
+     hidden-files holders interrupted-changes jobs-and-globals lost-hosts protection renamed-services restored-paths
+     restored-specs server-directories shares`,
+  ),
 ];
 
 /** The unit, I/O and simulator tests that are too slow for the gate. */
 export const slowTests: readonly string[] = [
   "packages/spec/src/compose/load/large-projects.test.ts",
+  "packages/swarmctl/src/local/local-files.property.test.ts",
   "packages/swarmd/src/core/plan/growth.test.ts",
   "packages/swarmd/src/shell/node/setting-definitions.test.ts",
   "test/backups/restore-releases.test.ts",
@@ -83,7 +92,30 @@ export const slowTests: readonly string[] = [
   "test/sim/stacks/kill-model.test.ts",
   "test/sim/volumes/data-warnings.test.ts",
   "test/sim/volumes/pods.test.ts",
+  "test/volumes/node-contract.test.ts",
 ];
+
+interface Globs {
+  readonly include: string[];
+  readonly exclude: string[];
+}
+
+/** The Vitest projects whose files share a job. */
+export const sharedProjects: Readonly<Record<"unit" | "io" | "tidy" | "sim" | "cases", Globs>> = {
+  unit: { include: ["packages/*/src/**/*.test.{ts,tsx}"], exclude: [...ioTests, ...slowTests] },
+  io: { include: [...ioTests], exclude: [...slowTests] },
+  tidy: { include: ["test/tidy/**/*.test.ts"], exclude: [] },
+  sim: { include: ["test/{sim,lib,soak}/**/*.test.ts"], exclude: [...caseTables, ...slowTests] },
+  cases: { include: [...caseTables], exclude: [] },
+};
+
+export type SharedProject = keyof typeof sharedProjects;
+
+export function listProjectFiles(project: SharedProject): readonly string[] {
+  const { include, exclude } = sharedProjects[project];
+  const excluded = new Set(globSync(exclude));
+  return globSync(include).filter((file) => !excluded.has(file));
+}
 
 /** The tests of the built programs, of real engines, and of anything else that is too slow for the quick projects. */
 export function listSwarmTests(): readonly string[] {

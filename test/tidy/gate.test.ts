@@ -6,6 +6,7 @@ import {
   estimateRunSeconds,
   estimateSeconds,
   readDurations,
+  splitIntoShards,
   toKey,
 } from "../../scripts/test/durations.ts";
 import { listFullJobs, listGateJobs } from "../../scripts/test/jobs.ts";
@@ -18,7 +19,7 @@ import { listFiles, readText } from "./repository.ts";
  */
 const budgets = { quick: { total: 550, job: 275 }, swarm: { total: 750, job: 375 } };
 /** Minutes on two cores. The full suite misses its target of 90, so its limit only keeps it from growing. */
-const minutesMax = { full: 112, feature: 22 };
+const minutesMax = { full: 112, shard: 40, feature: 22 };
 const record = "record it with SWARMKIT_TEST_RECORD=true npm run test:full -- FILE";
 
 const durations = readDurations();
@@ -48,6 +49,11 @@ test("the full suite is within its budget", () => {
   expect(minutes, "share a lab, or move cases to a cheaper level").toBeLessThan(minutesMax.full);
 });
 
+test("each of four shards is within its budget", () => {
+  for (const shard of splitIntoShards(listFullJobs("0"), 4, durations))
+    expect(estimateRunSeconds(shard, durations) / 60).toBeLessThan(minutesMax.shard);
+});
+
 test.each(Object.entries(areas))("a change to %s is tested within the budget", (_, area) => {
   // A directory that several areas share is more than one feature.
   const shared = Object.values(areas).flatMap((other) => (other === area ? [] : other.sources));
@@ -66,6 +72,9 @@ test("a slow job, too many jobs, and a file that grew after it was measured exce
   expect(findOverruns([job], { x: { seconds: 376 } })).toHaveLength(1);
   expect(findOverruns([job, job, job], { x: { seconds: 251 } })).toHaveLength(1);
   expect(findOverruns([job], { x: { seconds: 200, lines: 100 } })).toHaveLength(1);
+  const project = { name: "x", stage: "quick", project: "sim" };
+  expect(findOverruns([project], { x: { seconds: 1, lines: 1_000_000 } })).toEqual([]);
+  expect(findOverruns([project], { x: { seconds: 1, lines: 1 } })).toHaveLength(2);
 });
 
 test("every job has a recorded duration, and every duration a job", () => {
