@@ -5,15 +5,13 @@ import type { BackupEntry } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import {
   describeDumpRestore,
-  type HeldCopy,
   isRestoreActive,
   type RestoreRecord,
   type RestoreStep,
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import type { Data } from "@swarmkit/spec/data-model";
-import { sharedSite, usersOf } from "@swarmkit/spec/data-model";
-import { type HostName, toHostName } from "@swarmkit/spec/directories";
+import type { HostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { describeRefusedStop, explainRefusedStop } from "@swarmkit/spec/problems";
 import { formatRestoreCommand } from "@swarmkit/spec/text";
@@ -30,7 +28,6 @@ import {
 } from "../../../core/backups/project-directory.ts";
 import type { RestoreJob } from "../../../core/backups/repository-planner.ts";
 import { reviewOtherParts } from "../../../core/backups/restores/partial-volumes.ts";
-import { listNewerCopies } from "../../../core/backups/restores/recovered-volumes.ts";
 import {
   omitSharedDump,
   removeLoader,
@@ -80,7 +77,7 @@ import {
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { forgetInnerDirectories } from "../../../core/local-data/directories.ts";
-import { findHeldTask, toHeld } from "../../../core/local-data/restore-holds.ts";
+import { findHeldTask } from "../../../core/local-data/restore-holds.ts";
 import { changeRecord, findRecord } from "../../../core/records/records.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -93,11 +90,16 @@ import { checkRoom, checkWritable } from "./check-disk.ts";
 import { listMissingMounts, listReplacedMounts } from "./check-paths.ts";
 import { type JobContext, removeStaged, toJobError, volumesOn } from "./job-context.ts";
 import { loadOldCopy } from "./load-old-copy.ts";
-import { groupSharers, inspectOn, selectSharing } from "./shared-directories.ts";
+import {
+  answerMsMax,
+  checkStaged,
+  findSuperseded,
+  limitAnswer,
+  listHeld,
+} from "./restore-targets.ts";
+import { groupSharers, inspectOn } from "./shared-directories.ts";
 
 const progressIntervalMs: Millis = 1000;
-/** For a node that the restore can do without. */
-const answerMsMax: Millis = 10_000;
 
 type Staged = Record<"loaded" | "surviving", readonly RestoreStep[]>;
 
@@ -162,10 +164,14 @@ export class RestoreRun {
     await this.#change((_, { restore }) => beginLoad(restore));
     const isRevert = this.#job.restore.reverts.length > 0;
     const { loaded, surviving } = await (isRevert ? this.#stageOldCopies() : this.#stageBackup());
-    const superseded = [...surviving, ...(await this.#findSuperseded(loaded))];
+    const { serviceId } = this.#job.restore;
+    const newer = await findSuperseded(this.#context, serviceId, loaded, (it) =>
+      this.#notes.push(it),
+    );
+    const superseded = [...surviving, ...newer];
     const steps = loaded.filter((it) => !superseded.includes(it));
     await this.#protectInnerMounts(steps);
-    const targets = await this.#toHeld(loaded);
+    const targets = await listHeld(this.#context, serviceId, loaded);
     for (const step of superseded) await this.#forgetInner(step);
     await this.#change((tx, request) => ({
       ...storeSteps(tx, request, { steps, superseded, targets }),
@@ -198,7 +204,11 @@ export class RestoreRun {
   async #requireChoice(): Promise<void> {
     const errors: (string | undefined)[] = [];
     for (const it of await this.#write((_, request) => listRivalSearches(request))) {
-      const answers = await inspectOnNodes(this.#context, { ...it, answerMsMax }, this.#limit());
+      const answers = await inspectOnNodes(
+        this.#context,
+        { ...it, answerMsMax },
+        limitAnswer(this.#context),
+      );
       errors.push(await this.#write((tx, request) => recordRivals(tx, request, it, answers)));
     }
     if (errors.some(Boolean)) throw new Error(errors.filter(Boolean).join("; "));
@@ -342,63 +352,6 @@ export class RestoreRun {
     return steps;
   }
 
-  /** Returns the steps whose copy has another service's newer backup, on their node or through a share. */
-  async #findSuperseded(steps: readonly RestoreStep[]): Promise<readonly RestoreStep[]> {
-    const view = this.#context.store.view();
-    const superseded = new Set<RestoreStep>();
-    for (const { name, nodeId, service } of listNewerCopies(view, this.#job.restore.serviceId)) {
-      const node = view.get("node", nodeId);
-      const named = steps.filter((it) => it.name === name && !superseded.has(it));
-      const distant = named.filter((it) => it.kind === "path" && it.nodeId !== nodeId);
-      const sharing =
-        node?.status.state === "READY"
-          ? await selectSharing(this.#context, name, toHostName(node), distant)
-          : [];
-      for (const step of named.filter((it) => it.nodeId === nodeId || sharing.includes(it))) {
-        superseded.add(step);
-        this.#notes.push(`volume ${name} has the newer backup of ${service}`);
-      }
-    }
-    return [...superseded];
-  }
-
-  /** Only a path's node can say that it is local before a task has written files to it, so its other users' nodes are asked. */
-  async #toHeld(steps: readonly RestoreStep[]): Promise<readonly HeldCopy[]> {
-    const view = this.#context.store.view();
-    const apart = new Map<string, readonly string[]>();
-    for (const step of steps) {
-      if (step.kind !== "path" || step.site === sharedSite || apart.has(step.name)) continue;
-      const users = usersOf(view, step).filter(
-        (it) => it.serviceId !== this.#job.restore.serviceId,
-      );
-      const answers = [...new Set(users.map((it) => it.nodeId))].map((nodeId) =>
-        volumesOn(this.#context, { nodeId, hostname: nodeId })
-          .ask({ volume: step.name, operation: "inspect" }, this.#limit())
-          .then(
-            ({ isLocal }) => (isLocal ? [nodeId] : []),
-            () => [],
-          ),
-      );
-      apart.set(step.name, (await Promise.all(answers)).flat());
-    }
-    return steps.map((it) =>
-      toHeld(it, it.hostname, it.site === sharedSite ? [] : apart.get(it.name)),
-    );
-  }
-
-  /** A node removes its staging volumes when it restarts, which must not leave the service partly restored. */
-  async #checkStaged(steps: readonly RestoreStep[]): Promise<void> {
-    for (const step of steps)
-      await volumesOn(this.#context, step)
-        .ask({ volume: step.staging, operation: "checkpoint" }, this.#context.signal)
-        .catch((error: unknown) => {
-          if (!(error instanceof NodeError && error.status === 404)) throw error;
-          throw new Error(
-            `the loaded data for ${step.name} has been removed from ${step.hostname}; see whether swarmd has restarted there`,
-          );
-        });
-  }
-
   async #prepare(): Promise<void> {
     const { ids, signal, store } = this.#context;
     const { restore, service } = await this.#write((_, request) => request);
@@ -407,7 +360,7 @@ export class RestoreRun {
       if (user && describeRefusedStop(user)) throw new Error(explainRefusedStop(user));
       return user && `task ${taskName(user)} has not stopped`;
     });
-    if (this.#hasLoaded) await this.#checkStaged(restore.steps);
+    if (this.#hasLoaded) await checkStaged(this.#context, restore.steps);
     const risks: string[] = [];
     for (const step of restore.steps) {
       const call = { volume: step.name, operation: "unused" } as const;
@@ -418,7 +371,7 @@ export class RestoreRun {
       const risk = `a container may keep using the previous data of volume ${step.name}`;
       for (const copy of listRemoteCopies(store.view(), service, step))
         await volumesOn(this.#context, copy)
-          .ask(call, this.#limit())
+          .ask(call, limitAnswer(this.#context))
           .catch((error) => risks.push(`${risk} on ${messageOf(error)}`));
     }
     const refusal = await this.#write((tx, request) => {
@@ -464,10 +417,6 @@ export class RestoreRun {
     if (signal.aborted && signal.reason !== this.#abort.signal.reason) return;
     if (!(await store.write((tx) => succeed(recordFailure(tx, this.#job, failure)))).ok) return;
     for (const it of this.#staged) await removeStaged(volumesOn(this.#context, it), [it.name]);
-  }
-
-  #limit(): AbortSignal {
-    return AbortSignal.any([this.#context.signal, AbortSignal.timeout(answerMsMax)]);
   }
 
   /** Also notices that the restore has been canceled. */
