@@ -30,7 +30,7 @@ import * as releases from "../../packages/spec/src/releases/index.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/history/stack-history.ts";
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
-import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
+import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-periods.ts";
 import { slotLeases } from "../../packages/swarmd/src/core/local-data/slot-leases.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";

@@ -175,7 +175,11 @@ test.each(samples)("$commit: the backup restores every object", async ({ commit,
     nowMs: report.recordedAtMs,
     log: silentLogger,
   });
-  await expectAllObjects(paths.root, withUnreportedNodes(report), changedByRestore);
+  await expectAllObjects(
+    paths.root,
+    withLostHistory(withUnreportedNodes(report)),
+    changedByRestore,
+  );
   const { store } = await readBackup(join(path, sampleFiles.backup), undefined);
   const byId = (objects) => Object.fromEntries(objects.map((object) => [object.id, object]));
   expect(toPlain(byId(store.resources))).toMatchObject(byId(reported(report, "resource")));
@@ -222,10 +226,17 @@ function withUnreportedNodes(report: Report): Report {
     const meta = { createdAt: it.meta.createdAt };
     return [key, { ...it, meta, status: { ...it.status, ...unreported } }];
   });
-  // The restore also notes the period that it has lost, which registers that record's kind unless the sample has it.
-  const isRegistered = report.kinds.includes(resourceKinds.lostHistory);
-  const added = isRegistered ? {} : { [`extension ${resourceKinds.lostHistory}`]: {} };
-  return { ...report, objects: { ...added, ...Object.fromEntries(objects) } };
+  return { ...report, objects: Object.fromEntries(objects) };
+}
+
+/** A swarm with local data notes the period that a restore has lost, which registers that record's kind unless the sample has it. */
+function withLostHistory(report: Report): Report {
+  const { directory, lostHistory, volumeCopy } = resourceKinds;
+  const hasData = reported(report, "resource").some(({ kind }) =>
+    [directory, volumeCopy].includes(kind),
+  );
+  if (!hasData || report.kinds.includes(lostHistory)) return report;
+  return { ...report, objects: { ...report.objects, [`extension ${lostHistory}`]: {} } };
 }
 
 /** Each test has its own copy, because opening a state directory may change it. */

@@ -8,7 +8,7 @@ import { slotRecords } from "../../packages/spec/src/local-data/index.ts";
 import { laterImageRecords } from "../../packages/spec/src/local-data/later-images.ts";
 import { unmountedRecords } from "../../packages/spec/src/local-data/operations.ts";
 import { noSurvey, surveyRecords } from "../../packages/spec/src/local-data/path-surveys.ts";
-import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-history.ts";
+import { lostHistoryRecords } from "../../packages/swarmd/src/core/local-data/lost-periods.ts";
 import { slotLeases } from "../../packages/swarmd/src/core/local-data/slot-leases.ts";
 import {
   barredRecords,
@@ -56,6 +56,7 @@ async function writeDataRecords(client: Client): Promise<void> {
   });
   await createRecord(client, laterImageRecords, "test-service/1", {
     image: "db:2",
+    specIndex: 2,
     name: "data",
     nodeId: "test-node",
     hostname: "h1",

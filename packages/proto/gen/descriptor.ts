@@ -1390,7 +1390,8 @@ export const messages: Readonly<Record<string, string>> = {
 7 service_id string
 8 adopted_by string
 9 departures Departure map
-10 image string`,
+10 image string
+11 spec_index uint64`,
   LeaseCopyRequest: `swarmkit.extension.v1.LeaseCopyRequest
 1 lease_id string
 2 name string

@@ -2731,6 +2731,8 @@ export interface LastMounts extends Message {
   readonly departures: Readonly<Record<string, Departure>>;
   /** The task's image. Empty if it was not recorded. */
   readonly image: string;
+  /** The version of the service's spec that the task has. 0 if it was not recorded. */
+  readonly specIndex: number;
 }
 
 /** The copy to hold. */

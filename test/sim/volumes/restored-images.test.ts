@@ -8,6 +8,9 @@ import { AnonymousWorld } from "./anonymous-world.ts";
 const listImages = (world: AnonymousWorld) =>
   world.list().map(({ task }) => task.spec.container.image);
 
+const listWaits = (world: AnonymousWorld) =>
+  findResources(world.view, laterImageRecords).filter((it) => laterImageRecords.read(it).staleSpec);
+
 async function restoreAfter(create: string, ...lost: readonly string[]) {
   const world = new AnonymousWorld();
   await world.ctl("cluster update --defaults safe", `service create --name db ${create}`);
@@ -36,7 +39,7 @@ test.each([volume, "--volume /s/a:/a box:1", `--mode global ${volume}`])(
     await world.ctl(advised);
     expect(new Set(listImages(world))).toEqual(new Set(["box:2"]));
     expect(world.read()).toEqual(later);
-    expect(findResources(world.view, laterImageRecords)).toEqual([]);
+    expect(listWaits(world)).toEqual([]);
   },
 );
 
@@ -78,7 +81,7 @@ test("after a removal, only the later image returns without consent", async () =
   expect(stderr).toContain("--accept-risk downgrade:shop_db:shop_data");
   await world.deploy(toServices("box:2"));
   expect(listImages(world)).toEqual(["box:2"]);
-  expect(findResources(world.view, laterImageRecords)).toEqual([]);
+  expect(listWaits(world)).toEqual([]);
 });
 
 test.each([
@@ -88,7 +91,7 @@ test.each([
   const { world } = await restoreAfter(volume, release);
   await world.ctl("service rm db", ...lines, `service create ${flags} ${volume}`);
   expect(listImages(world)).toEqual(["box:1"]);
-  expect(findResources(world.view, laterImageRecords)).toEqual([]);
+  expect(listWaits(world)).toEqual([]);
 });
 
 test.each([
@@ -124,7 +127,7 @@ test("the replica keeps waiting while a hook holds the later image", async () =>
   await world.wait(60_000);
   expect([...started]).toEqual(["box:2"]);
   expect(listImages(world)).toEqual(["box:2"]);
-  expect(findResources(world.view, laterImageRecords)).toEqual([]);
+  expect(listWaits(world)).toEqual([]);
 });
 
 test("a restart warns once of the risk that it has accepted", async () => {

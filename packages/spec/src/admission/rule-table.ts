@@ -301,7 +301,7 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
       "A rollback, or a change after a snapshot's restore, gives data to an earlier image than the one that has run on it",
     refuses: "risks",
     service: (change, proposal) =>
-      findDowngrade(change, proposal) ?? findLaterImages(change, proposal),
+      [findDowngrade(change, proposal) ?? [], findLaterImages(change, proposal)].flat(),
   },
   "reverted-value": {
     summary: "A deployment brings back a secret or a variable that was replaced",

@@ -1,12 +1,12 @@
 // A swarm that is restored from a snapshot has the specs of that time, but its nodes have the data of later ones. A replica
 // must not return to its earlier data unasked.
 
-import type { Resource, Service } from "@swarmkit/proto/types";
+import type { Resource, Service, TaskSpec } from "@swarmkit/proto/types";
 import { hashId } from "../fnv.ts";
 import { cacheByIdentity, findResources, type SwarmState } from "../swarm-state.ts";
 import { type HostName, listLaterRivals } from "./directories.ts";
 import { toWrittenMounts } from "./kept-mounts.ts";
-import { placeLaterImage } from "./later-images.ts";
+import { isStale, placeLaterImage } from "./later-images.ts";
 import { listDirectories } from "./read-model/directory-locator.ts";
 import type { Place } from "./read-model/places.ts";
 import { listCopies } from "./read-model/volume-index.ts";
@@ -15,7 +15,7 @@ import { formatDoubt, laterDataDoubt } from "./task-moves.ts";
 import type { VolumeUser } from "./volume-mounts.ts";
 
 /** Only a forced update or other mounts are a decision about the data. Scaling or a new image is not. */
-export function toSpecKey({ id, spec: { task } }: Service): string {
+export function toSpecKey({ id, spec }: Service, task: TaskSpec = spec.task): string {
   const mounts = toWrittenMounts(task.container?.mounts ?? []);
   const sources = mounts
     .map(
@@ -39,8 +39,9 @@ export function listLaterData(state: SwarmState, service: string): readonly Unmo
 export function placeLaterData(state: SwarmState, user: VolumeUser): Place | undefined {
   const service = state.get("service", user.serviceId);
   if (service === undefined) return undefined;
-  for (const { name, slot, staleSpec } of listLaterData(state, service.spec.annotations.name)) {
-    const isHeld = slot === user.slot && staleSpec === toSpecKey(service);
+  for (const record of listLaterData(state, service.spec.annotations.name)) {
+    const { name, slot } = record;
+    const isHeld = slot === user.slot && isStale(record, toSpecKey(service, user.spec));
     const host = isHeld ? findHostOf(state, name) : undefined;
     if (host === undefined) continue;
     const { hostname, nodeId } = host;

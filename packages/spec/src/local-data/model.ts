@@ -35,6 +35,9 @@ export {
   toSpecKey,
 } from "./later-data.ts";
 export {
+  findLatestImage,
+  isStale,
+  type LaterImageRecord,
   laterImageKey,
   laterImageRecords,
   listInheritedImages,

@@ -212,7 +212,7 @@ export interface UnmountedRecord {
   readonly slot: number;
   /** Where the container had the data. A sidecar's path has its mark. */
   readonly target: string;
-  /** Set if a later spec than the swarm knows has mounted the data: the spec under which the slot must not start. */
+  /** Set if a later spec than the swarm knows has mounted the data: the `toSpecKey` of each spec with which the slot must not start, separated by spaces. */
   readonly staleSpec: string;
   /** Set if the service had the data at its removal: what `formatRemovedService` has made of it. */
   readonly removed?: string;

@@ -138,11 +138,11 @@ function adviseOnRestoredSpec(task: Task, volume: string): string | undefined {
   const force = (kind: "downgrade" | "drop"): string =>
     update("--force", "--accept-risk", nameRisk(kind, name, volume));
   if (task.status.err.endsWith(laterDataDoubt))
-    return `deploy the configuration that mounts it again; to start without it, run ${force("drop")}`;
+    return `deploy the configuration that mounts it again, and promote any canaries; to start without it, run ${force("drop")}`;
   const [image] = wireTexts.laterImage.parse(task.status.err) ?? [];
   return (
     image &&
-    `deploy your current files, or run ${update("--image", image)}; only if the snapshot's image can read the newer data, run ${force("downgrade")}`
+    `deploy your current files, or run ${update("--image", image)}, and promote any canaries; only if the snapshot's image can read the newer data, run ${force("downgrade")}`
   );
 }
 

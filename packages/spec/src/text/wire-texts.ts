@@ -48,7 +48,7 @@ export const wireTexts = {
   dataEmptied: define("^{} is empty, but has had files: {}") as WireText,
   newerData: define("^the replica has newer data in {}") as WireText,
   laterImage: define(
-    "the image {} has written to it since the snapshot, which has another one",
+    "its service has run the image {} since the snapshot, which has another one",
   ) as WireText,
   laterDirectory: define(
     "the replica has moved to {} since the swarm's state was saved, ",

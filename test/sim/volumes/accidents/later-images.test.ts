@@ -53,5 +53,6 @@ test("only a backup of the restored image ends the wait", async () => {
   site.node.restart();
   await site.wait(60_000);
   expect([site.listUsed(), site.read("data")]).toEqual([["data"], "earlier"]);
-  expect(findResources(site.swarm.view, laterImageRecords)).toEqual([]);
+  const records = findResources(site.swarm.view, laterImageRecords).map(laterImageRecords.read);
+  expect(records).toMatchObject([{ staleSpec: "" }]);
 });

@@ -3,6 +3,8 @@
 
 import { findHostOf, listLaterData, toSpecKey } from "../../local-data/later-data.ts";
 import {
+  findLatestImage,
+  isStale,
   type LaterImageRecord,
   laterImageKey,
   laterImageRecords,
@@ -21,11 +23,10 @@ export function findLaterData(
   { after, before, name }: ProposedService,
   state: SwarmState,
 ): readonly DataChange[] {
-  const endsWait = (staleSpec: string): boolean =>
-    before === undefined ||
-    (staleSpec === toSpecKey(before) && staleSpec !== toSpecKey({ ...before, spec: after }));
+  const key = before && toSpecKey(before, after.task);
+  if (before !== undefined && key === toSpecKey(before)) return [];
   return listLaterData(state, name)
-    .filter((it) => endsWait(it.staleSpec))
+    .filter((it) => key === undefined || !isStale(it, key))
     .filter((it) => !mountsAt(after, it.slot, it.name) && findHostOf(state, it.name))
     .map((it) => ({
       kind: "drop",
@@ -37,20 +38,22 @@ export function findLaterData(
     }));
 }
 
-/** Images have no order, so every image but the one that has last run counts as an earlier one. */
+/** Images have no order, so every image but the last one of the slot or its service counts as an earlier one. */
 export function findLaterImages(
   change: ProposedService,
   { state }: Proposal,
 ): readonly Objection[] {
   const { after, before, name } = change;
-  const held = listEndedWaits(change, state);
-  // An unfinished update leaves replicas on two images.
-  if (held.some(({ image }) => image === after.task.container?.image)) return [];
-  return [...new Map(held.map((it) => [it.name, it.image]))].map(([data, image]) => ({
+  const unaccepted = listEndedWaits(change, state).flatMap(([key, record]) => {
+    const latest = findLatestImage(state, key, record);
+    const isCaughtUp = [record.image, latest].some((it) => it === after.task.container?.image);
+    return isCaughtUp ? [] : [[record.name, { image: record.image, latest }] as const];
+  });
+  return [...new Map(unaccepted)].map(([data, { image, latest }]) => ({
     reason: `service ${name} would start an image that may be unable to read ${data}, on which ${image} had run before the swarm was restored`,
     remedy: before
-      ? `to return to that image, run '${formatShellLine(["swarmctl", "service", "update", "--image", image, name])}'`
-      : "deploy your current files, or create the service with that image",
+      ? `to return to its last image, run '${formatShellLine(["swarmctl", "service", "update", "--image", latest, name])}'`
+      : `deploy your current files, or create the service with image ${latest}`,
     risk: nameRisk("downgrade", name, data),
   }));
 }
@@ -58,14 +61,12 @@ export function findLaterImages(
 function listEndedWaits(
   { after, before }: ProposedService,
   state: SwarmState,
-): readonly LaterImageRecord[] {
+): readonly (readonly [key: string, record: LaterImageRecord])[] {
   if (before !== undefined && toImageKey(after.task) === toImageKey(before.spec.task)) return [];
   if (!protectsData(state, before?.spec ?? after)) return [];
   if (before === undefined)
-    return listInheritedImages(state, after).flatMap(([, it]) =>
-      findHostOf(state, it.name) ? it : [],
-    );
-  return [...listRecords(state, laterImageRecords, laterImageKey(before.id)).values()].filter(
-    ({ staleSpec }) => staleSpec === toImageKey(before.spec.task),
+    return listInheritedImages(state, after).filter(([, it]) => findHostOf(state, it.name));
+  return [...listRecords(state, laterImageRecords, laterImageKey(before.id))].filter(
+    ([, it]) => it.staleSpec !== "" && !isStale(it, toImageKey(after.task)),
   );
 }

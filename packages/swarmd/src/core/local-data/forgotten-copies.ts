@@ -1,7 +1,7 @@
 // A restored or recovered swarm learns from its nodes of data that its services do not mount. A replica waits if its last
 // task has had that data. Any other volume becomes an old copy.
 
-import type { LastMounts, Service, Task } from "@swarmkit/proto/types";
+import type { LastMounts, Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isOnNode, isWanted } from "@swarmkit/spec";
 import {
   findCopy,
@@ -12,7 +12,7 @@ import {
   toSpecKey,
 } from "@swarmkit/spec/data-model";
 import { directoryRecords } from "@swarmkit/spec/directories";
-import { listVersions } from "@swarmkit/spec/in-force";
+import { findVersionFor, listVersions } from "@swarmkit/spec/in-force";
 import {
   pathKeyOf,
   serviceOfKeptVolume,
@@ -31,6 +31,7 @@ import { findRecord, putRecord } from "../records/records.ts";
 import { listRevisions } from "../releases/image-watch.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { recordDirectories } from "./directories.ts";
+import { findLostPeriodEnd } from "./lost-periods.ts";
 
 /** The number of slots that a node remembers. */
 export const lastMountsMax = 1000;
@@ -68,7 +69,7 @@ export function recordLaterData(
 ): boolean {
   const later = lastMounts
     .flatMap((it) => listUnknownMounts(tx, it, nodeId))
-    .filter((it) => isUnmounted(tx, it) && mayHaveFiles(tx, it.name, nodeId))
+    .filter((it) => mayHaveFiles(tx, it.name, nodeId))
     .filter(
       (it) =>
         !findRecord(tx, unmountedRecords, toKey(it))?.staleSpec ||
@@ -77,7 +78,13 @@ export function recordLaterData(
     );
   for (const data of later.slice(0, countMax)) {
     const { name: source, service, slot, target } = data;
-    putUnmounted(tx, data, toSpecKey(service));
+    const stale = [
+      findVersionFor(tx, service, { slot, nodeId }).spec.task,
+      ...listSpecs(tx, service),
+    ]
+      .filter((task) => !hasMount({ ...service, spec: { ...service.spec, task } }, tx, data))
+      .map((task) => toSpecKey(service, task));
+    putUnmounted(tx, data, [...new Set(stale)].join(" "));
     rejectStale(tx, data, nodeId);
     if (toData(source).kind !== "path") continue;
     // The slot returns to this node's directory when it gets the mount again.
@@ -86,6 +93,15 @@ export function recordLaterData(
     recordDirectories(tx, { ...slotOfService(service, slot), spec }, nodeId);
   }
   return later.length > 0;
+}
+
+/** Returns the specs that tasks have or will get. While an update is paused, tasks restart with specs that no version in force has. */
+export function listSpecs(view: ReadView, service: Service): readonly TaskSpec[] {
+  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  return [
+    ...[service, ...listVersions(view, service)].map(({ spec }) => spec.task),
+    ...tasks.map(({ spec }) => spec),
+  ];
 }
 
 export function mayHaveFiles(view: ReadView, name: string, nodeId: string): boolean {
@@ -102,9 +118,14 @@ export function awaitNodeReports(tx: WriteTransaction): void {
       tx.update("node", { ...node, status: { ...node.status, ...unreported } });
 }
 
-export function rejectStale(tx: WriteTransaction, data: Forgotten, nodeId: string): void {
+export function rejectStale(
+  tx: WriteTransaction,
+  data: Forgotten,
+  nodeId: string,
+  tasks: readonly Task[] = listStale(tx, data, nodeId),
+): void {
   const err = wireTexts.newerData.format(data.name);
-  for (const task of listStale(tx, data, nodeId))
+  for (const task of tasks)
     tx.update("task", { ...task, status: { ...task.status, state: "REJECTED", err } });
 }
 
@@ -159,6 +180,11 @@ function listUnknownMounts(view: ReadView, last: LastMounts, nodeId: string): re
     findRecord(view, unmountedRecords, toKey(data))?.target === "" ||
     isNewPath(view, data, createdAt) ||
     followsKnownTask(view, data, createdAt, nodeId);
+  // Canaries may have the mount again while this slot keeps the restored version.
+  const versions =
+    findLostPeriodEnd(view, createdAt) === undefined
+      ? undefined
+      : [findVersionFor(view, service, { slot, nodeId })];
   const mounted = (service.spec.task.container?.mounts ?? [])
     .filter(({ source }) => source !== "")
     .map(({ target }) => pathKeyOf(target));
@@ -167,7 +193,7 @@ function listUnknownMounts(view: ReadView, last: LastMounts, nodeId: string): re
       // The next task finds a kept volume by itself, unless other data has its path.
       .filter(([name, target]) => !serviceOfKeptVolume(name) || mounted.includes(pathKeyOf(target)))
       .map(([name, target]) => ({ service, slot, name, target, subpath: subpaths[name] }))
-      .filter(isLater)
+      .filter((it) => isLater(it) && isUnmounted(view, it, versions))
   );
 }
 
@@ -209,11 +235,13 @@ function isNewPath(view: ReadView, data: Forgotten, createdAt: Millis): boolean 
   );
 }
 
-function isUnmounted(view: ReadView, data: Forgotten): boolean {
+function isUnmounted(view: ReadView, data: Forgotten, versions?: readonly Service[]): boolean {
   const { service, slot } = data;
   const isReplica = service.spec.replicated ? slot > 0 : service.spec.global && slot === 0;
   if (!isReplica || !protectsData(view, service.spec)) return false;
-  return !listVersions(view, service).some((version) => hasMount(version, view, data));
+  return !(versions ?? listVersions(view, service)).some((version) =>
+    hasMount(version, view, data),
+  );
 }
 
 function hasMount(version: Service, view: ReadView, { name, slot, subpath }: Forgotten): boolean {

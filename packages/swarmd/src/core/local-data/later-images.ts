@@ -1,31 +1,45 @@
 // A restored swarm learns from its nodes that replicas have run later images on their data, and makes those replicas wait.
 
-import type { LastMounts, Service, TaskSpec } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import type { LastMounts, TaskSpec } from "@swarmkit/proto/types";
 import type { RestoreRecord } from "@swarmkit/spec/backups";
 import {
   findHostOf,
+  findLatestImage,
+  isStale,
+  type LaterImageRecord,
   laterImageKey,
   laterImageRecords,
   listInheritedImages,
   protectsData,
   toImageKey,
 } from "@swarmkit/spec/data-model";
-import { listVersions } from "@swarmkit/spec/in-force";
 import { hasStarted } from "@swarmkit/spec/local-data";
 import { toMs } from "@swarmkit/spec/text";
-import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import type { Millis } from "../lib/time.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
+import { listRevisions } from "../releases/image-watch.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import {
   type Forgotten,
   listSlotTasks,
+  listSpecs,
   listStale,
   mayHaveFiles,
   mayHaveRun,
   rejectStale,
 } from "./forgotten-copies.ts";
+import { findLostPeriodEnd } from "./lost-periods.ts";
 
-/** Holds up to `countMax` slots. Returns whether there were any. */
+/**
+ * Holds up to `countMax` slots. Returns whether there were any. A node reports its last task until the slot starts another
+ * one there, so the record decides about each lost spec once: every later change passes the admission rules.
+ */
 export function recordLaterImages(
   tx: WriteTransaction,
   { hostname, nodeId }: { readonly hostname: string; readonly nodeId: string },
@@ -36,30 +50,53 @@ export function recordLaterImages(
     const data = findDowngradedData(tx, last, nodeId);
     if (data === undefined) return [];
     const key = laterImageKey(data.service.id, data.slot);
-    const staleSpec = toImageKey(data.service.spec.task);
-    const isHeld = findRecord(tx, laterImageRecords, key)?.staleSpec === staleSpec;
+    const old = findRecord(tx, laterImageRecords, key);
+    const record =
+      old && old.specIndex >= last.specIndex ? old : toRecord(tx, data, last, { hostname, nodeId });
     // The nodes of a global service share one record.
-    return isHeld && listStale(tx, data, nodeId).length === 0 ? [] : { data, key, last, staleSpec };
+    const tasks = listStale(tx, data, nodeId).filter((it) => isStale(record, toImageKey(it.spec)));
+    return record === old && tasks.length === 0 ? [] : { data, key, record, tasks };
   });
-  for (const { data, key, last, staleSpec } of later.slice(0, countMax)) {
-    const [{ image }, { name }] = [last, data];
-    putRecord(tx, laterImageRecords, key, { image, name, nodeId, hostname, staleSpec });
-    rejectStale(tx, data, nodeId);
+  for (const { data, key, record, tasks } of later.slice(0, countMax)) {
+    putRecord(tx, laterImageRecords, key, record);
+    rejectStale(tx, data, nodeId, tasks);
   }
   return later.length > 0;
 }
 
-/** A removed service's record stays until its data is gone, or until the admission rules have let a successor have it. */
+function toRecord(
+  view: ReadView,
+  { name, service }: Forgotten,
+  { image, specIndex }: LastMounts,
+  host: Pick<LaterImageRecord, "hostname" | "nodeId">,
+): LaterImageRecord {
+  const latest = findLatestImage(view, laterImageKey(service.id), { image, specIndex });
+  const stale = listSpecs(view, service)
+    .filter(({ container }) => container?.image !== image && container?.image !== latest)
+    .map(toImageKey);
+  return { ...host, image, specIndex, name, staleSpec: [...new Set(stale)].join(" ") };
+}
+
+/** A removed service's wait stays until its data is gone, or until the admission rules have let a successor have it. */
 export function releaseLaterImages(store: Batch, serviceId: string): void {
   const service = store.get("service", serviceId);
-  for (const [key, { name, staleSpec }] of listRecords(store, laterImageRecords)) {
+  for (const [key, record] of listRecords(store, laterImageRecords)) {
     const [ownerId = ""] = key.split("/");
-    const isOver = store.get("service", ownerId)
-      ? service?.id === ownerId && !listSpecs(store, service).map(toImageKey).includes(staleSpec)
-      : findHostOf(store, name) === undefined ||
+    if (store.get("service", ownerId) === undefined) {
+      const isOver =
+        record.staleSpec === "" ||
+        findHostOf(store, record.name) === undefined ||
         (service && listInheritedImages(store, service.spec).some(([it]) => it === key));
-    if (isOver) store.update((tx) => removeRecord(tx, laterImageRecords, key));
+      if (isOver) store.update((tx) => removeRecord(tx, laterImageRecords, key));
+    } else if (service?.id === ownerId && record.staleSpec !== "") {
+      const isNeeded = listSpecs(store, service).some((it) => isStale(record, toImageKey(it)));
+      if (!isNeeded) store.update((tx) => endWait(tx, key));
+    }
   }
+}
+
+function endWait(tx: WriteTransaction, key: string): void {
+  changeRecord(tx, laterImageRecords, key, { staleSpec: "" });
 }
 
 /** Returns the keys of the waiting slots whose data a restore has replaced with a backup's. */
@@ -69,7 +106,10 @@ export function listRestoredWaits(view: ReadView, restore: RestoreRecord): reado
     .flatMap(({ name, users }) =>
       users
         .map(({ slot }) => laterImageKey(restore.serviceId, slot))
-        .filter((key) => findRecord(view, laterImageRecords, key)?.name === name),
+        .filter((key) => {
+          const record = findRecord(view, laterImageRecords, key);
+          return record?.name === name && record.staleSpec !== "";
+        }),
     );
 }
 
@@ -81,12 +121,9 @@ export function endRestoredWaits(
 ): void {
   const service = tx.get("service", restore.serviceId);
   if (service === undefined || service.spec.task.container?.image !== savedImage) return;
-  for (const key of listRestoredWaits(tx, restore)) removeRecord(tx, laterImageRecords, key);
-  // Nodes keep reporting their last tasks, which no longer count once the service is newer.
-  tx.update("service", service);
+  for (const key of listRestoredWaits(tx, restore)) endWait(tx, key);
 }
 
-/** Only a task from the history that the swarm has lost can be newer than its service, and yet have another image. */
 function findDowngradedData(
   view: ReadView,
   last: LastMounts,
@@ -95,8 +132,7 @@ function findDowngradedData(
   const { createdAt, image, slot, targets, taskId } = last;
   if (image === "" || view.get("task", taskId) !== undefined) return undefined;
   const [service] = view.find("service", { by: "name", name: last.service });
-  if (service === undefined || createdAt <= toMs(service.meta.updatedAt)) return undefined;
-  if (!protectsData(view, service.spec) || usesImage(view, service, image)) return undefined;
+  if (service === undefined || !protectsData(view, service.spec)) return undefined;
   const data = Object.entries(targets)
     .map(([name, target]) => ({ service, slot, name, target }))
     .find(({ name }) => mayHaveFiles(view, name, nodeId));
@@ -105,18 +141,44 @@ function findDowngradedData(
   const isSucceeded = listSlotTasks(view, data, nodeId).some(
     (task) => hasStarted(task) && toMs(task.meta.createdAt) > createdAt,
   );
-  return isSucceeded ? undefined : data;
+  return isSucceeded || !hasLaterImage(view, last, data, nodeId) ? undefined : data;
 }
 
-function usesImage(view: ReadView, service: Service, image: string): boolean {
-  return listSpecs(view, service).some(({ container }) => container?.image === image);
+/** Whether the task is from a history that the swarm has lost, in which its slot got another image. */
+function hasLaterImage(
+  view: ReadView,
+  { createdAt, image }: LastMounts,
+  data: Forgotten,
+  nodeId: string,
+): boolean {
+  const { service } = data;
+  if (findLostPeriodEnd(view, createdAt) !== undefined) {
+    const restored = findSpecAt(view, data, nodeId, createdAt);
+    return restored !== undefined && restored.container?.image !== image;
+  }
+  // A manager whose disk was rolled back has noted no period.
+  return (
+    createdAt > toMs(service.meta.updatedAt) &&
+    listSpecs(view, service).every(({ container }) => container?.image !== image)
+  );
 }
 
-/** While an update is paused, tasks restart with specs that no version in force has. */
-function listSpecs(view: ReadView, service: Service): readonly TaskSpec[] {
-  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
-  return [
-    ...listVersions(view, service).map(({ spec }) => spec.task),
-    ...tasks.map(({ spec }) => spec),
-  ];
+/** Returns the spec that the slot had as far as the swarm knows, or undefined if the service's history starts later. */
+function findSpecAt(
+  view: ReadView,
+  data: Forgotten,
+  nodeId: string,
+  at: Millis,
+): TaskSpec | undefined {
+  const task = listSlotTasks(view, data, nodeId)
+    .filter(({ meta }) => toMs(meta.createdAt) < at)
+    .toSorted((left, right) => toMs(left.meta.createdAt) - toMs(right.meta.createdAt))
+    .at(-1);
+  if (task !== undefined) return task.spec;
+  const { id, meta, spec } = data.service;
+  const { createdAt, spec: then } = listRevisions(view, id).find(({ nextAt }) => nextAt > at) ?? {
+    createdAt: toMs(meta.createdAt),
+    spec,
+  };
+  return createdAt < at ? then?.task : undefined;
 }

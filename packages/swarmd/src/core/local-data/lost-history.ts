@@ -4,6 +4,7 @@
 import type { LastMounts } from "@swarmkit/proto/types";
 import {
   findNodeOf,
+  listCopies,
   listMountings,
   protectsData,
   toKey,
@@ -16,9 +17,7 @@ import {
   isOnShare,
   unknownDirectory,
 } from "@swarmkit/spec/directories";
-import { resourceKinds } from "@swarmkit/spec/labels";
 import { slotKey, slotOfService } from "@swarmkit/spec/local-data";
-import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
 import { findResources } from "@swarmkit/spec/swarm-state";
 import { toMs } from "@swarmkit/spec/text";
 import type { Millis } from "../lib/time.ts";
@@ -26,41 +25,31 @@ import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isSameHost, listOfSlot, type SlotDirectory } from "./departures.ts";
 import { putUnmounted, rejectStale } from "./forgotten-copies.ts";
+import { findLostPeriodEnd, lostHistoryRecords, periodsKey } from "./lost-periods.ts";
 
 /** A host may return only after further restores. */
 const periodsMax = 8;
 const laterHostsMax = 32;
 /** They must fit into one transaction. */
 const knownHostsMax = 2000;
-const key = "periods";
-
-interface LostHistory {
-  /** Each is `START-END`, in Unix milliseconds. */
-  readonly periods: readonly string[];
-  /** Where the restored states have had the slots' directories, as `SLOT HOSTNAME@END`. A slot leaves such a host knowingly. */
-  readonly knownHosts: readonly string[];
-}
-
-export const lostHistoryRecords: RecordKind<LostHistory> = defineRecordKind<LostHistory>(
-  resourceKinds.lostHistory,
-  "The periods whose changes a restore has lost",
-  { periods: [], knownHosts: [] },
-);
 
 /** Precedes a restore's changes to the directory records. */
 export function noteLostHistory(tx: WriteTransaction, now: Millis): void {
   const directories = findResources(tx, directoryRecords, "");
-  if (directories.length === 0) return;
+  if (directories.length === 0 && listCopies(tx).length === 0) return;
   const end = Math.floor(now);
-  const tasks = tx.find("task", { by: "all" }).map(({ meta }) => toMs(meta.createdAt));
+  const changes = [
+    ...tx.find("task", { by: "all" }).map(({ meta }) => toMs(meta.createdAt)),
+    ...tx.find("service", { by: "all" }).map(({ meta }) => toMs(meta.updatedAt)),
+  ];
   const start = [
     ...directories.map(({ meta }) => toMs(meta.updatedAt)),
-    // A recovery has already replaced the tasks.
-    ...tasks.filter((createdAt) => createdAt < end),
-  ].reduce((left, right) => Math.max(left, right));
-  const { knownHosts = [], periods = [] } = findRecord(tx, lostHistoryRecords, key) ?? {};
+    // A recovery has already replaced the tasks and changed the services.
+    ...changes.filter((at) => at < end),
+  ].reduce((left, right) => Math.max(left, right), 0);
+  const { knownHosts = [], periods = [] } = findRecord(tx, lostHistoryRecords, periodsKey) ?? {};
   const hosts = new Set(listSlotHosts(tx).map((it) => `${it}@${end}`));
-  putRecord(tx, lostHistoryRecords, key, {
+  putRecord(tx, lostHistoryRecords, periodsKey, {
     periods: [...periods, `${Math.ceil(start)}-${end}`].slice(-periodsMax),
     knownHosts: [...knownHosts, ...hosts].slice(-knownHostsMax),
   });
@@ -91,17 +80,15 @@ export function recordLaterHosts(
   lastMounts: readonly LastMounts[],
   countMax: number,
 ): boolean {
-  const { knownHosts = [], periods = [] } = findRecord(tx, lostHistoryRecords, key) ?? {};
+  const { knownHosts = [], periods = [] } = findRecord(tx, lostHistoryRecords, periodsKey) ?? {};
   if (periods.length === 0) return false;
-  const bounds = periods.map((it) => it.split("-").map(Number));
   const later = lastMounts.flatMap((last) =>
     listOfSlot(tx, last).flatMap((directory) =>
       listSightings(host, last, directory.name).flatMap((it) => {
         const { record } = directory;
         // The slot has knowingly continued without that host, whose files are reported as diverged.
         if (record.unusedOn?.includes(it.hostname)) return [];
-        // The tasks that a recovery itself creates date from the period's end.
-        const [, end] = bounds.find(([from = 0, to = 0]) => from < it.at && it.at < to) ?? [];
+        const end = findLostPeriodEnd(tx, it.at);
         const mark = `${it.hostname}@${end}`;
         const isNew =
           end !== undefined &&

@@ -48,12 +48,13 @@ const afterBackup = (step: Step): Fates => ({ snapshot: step, kit: step, quorum:
 const kept = always("keep");
 /** Describes the hosts' disks, or work in progress on them. */
 const onLostHosts: Fates = { snapshot: "keep", kit: "drop", quorum: "keep" };
+const notesLostHistory: Step = (tx, { now }) => noteLostHistory(tx, now);
 const skipsRuns = afterBackup((tx, { now }) => skipRunsBeforeRestore(tx, now));
 const announces = afterBackup((tx, { ids, now }) => announceRestore(tx, ids, Math.floor(now)));
 
 /** Steps run in this order. One that several kinds share runs once. */
 const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
-  lostHistory: always((tx, { now }) => noteLostHistory(tx, now)),
+  lostHistory: always(notesLostHistory),
   deployment: kept,
   ownership: kept,
   container: kept,
@@ -61,7 +62,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   // These name no node, and apply again to any copy that a host brings back.
   unmounted: { ...kept, kit: forgetGoneData },
   laterImage: onLostHosts,
-  volumeCopy: { ...kept, kit: forgetCopies },
+  volumeCopy: { ...kept, snapshot: notesLostHistory, kit: forgetCopies },
   copyLease: onLostHosts,
   slot: { snapshot: "keep", kit: forgetSlots, quorum: "keep" },
   identity: kept,

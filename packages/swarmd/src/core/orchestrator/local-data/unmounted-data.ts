@@ -4,6 +4,7 @@ import type { Mount, Resource, Service } from "@swarmkit/proto/types";
 import { currentKey, recoveryRecords } from "@swarmkit/spec/backups";
 import {
   formatRemovedService,
+  isStale,
   listCopies,
   listDirectories,
   listLaterData,
@@ -24,6 +25,7 @@ import { cacheByIdentity, findResources } from "@swarmkit/spec/swarm-state";
 import { isEqual } from "../../lib/equal.ts";
 import { fromTimestamp } from "../../lib/time.ts";
 import { releaseHomeVolumes } from "../../local-data/directories.ts";
+import { listSpecs } from "../../local-data/forgotten-copies.ts";
 import { releaseLaterImages } from "../../local-data/later-images.ts";
 import { changeRecord, findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
@@ -73,14 +75,21 @@ export function forgetGoneData(tx: WriteTransaction): void {
   for (const { name } of unused) if (!hasFiles(tx, name)) forgetOwners(tx, name);
 }
 
-/** Once the user has decided against the data that a restored spec lacks, it is an ordinary old copy. */
+/** A wait lasts while a task can get the restored spec. Data that the user has decided against becomes an ordinary old copy. */
 function releaseLaterData(store: Batch, serviceId: string): void {
   const service = store.get("service", serviceId);
   if (service === undefined) return;
   for (const record of listLaterData(store, service.spec.annotations.name)) {
-    if (record.staleSpec === toSpecKey(service)) continue;
+    if (listSpecs(store, service).some((it) => isStale(record, toSpecKey(service, it)))) continue;
     const key = unmountedKey(record.name, record.service);
-    store.update((tx) => putRecord(tx, unmountedRecords, key, { ...record, staleSpec: "" }));
+    const isMounted = listWritten(store, service, [record.slot]).some(
+      (it) => it.name === record.name && endsUnmounting(it),
+    );
+    store.update((tx) =>
+      isMounted
+        ? removeRecord(tx, unmountedRecords, key)
+        : putRecord(tx, unmountedRecords, key, { ...record, staleSpec: "" }),
+    );
   }
 }
 
@@ -148,22 +157,15 @@ function compareMounts(
   const service = before.spec.annotations.name;
   // A slot that has been scaled away returns to its data, for as long as the mounts stay.
   const slots = listSlotRecords(store, service).map(({ slot }) => slot);
-  // Data that is only read stays noted, because nothing notes the end of a read-only mount.
-  const written = after ? listMountings(store, after, slots).filter((it) => it.isWritable) : [];
+  const written = after ? listWritten(store, after, slots) : [];
   const previous = listMountings(store, before, slots);
   // Only a mark at the data's own path gives it up.
   const isNewScratch = (it: Mounting): boolean =>
     roleOf(it.service.spec, it) === "scratch" &&
     !previous.some(({ source, target }) => source === it.source && target === it.target);
   const mounted = new Set(written.filter((it) => !isNewScratch(it)).map(({ name }) => name));
-  // An image's volume returns only after its task has been placed, which may be on another node than the data.
-  const ofImages = (after && mountsOf(after))?.filter((it) => keptOriginOf(it) === "image") ?? [];
-  // So may scratch space.
-  const returned = written
-    .filter(({ source }) => !ofImages.some((it) => it.source === source))
-    .filter((it) => roleOf(it.service.spec, it) !== "scratch");
-  for (const key of returned.map(({ name }) => unmountedKey(name, service)))
-    if (findRecord(store, unmountedRecords, key))
+  for (const key of written.filter(endsUnmounting).map(({ name }) => unmountedKey(name, service)))
+    if (findRecord(store, unmountedRecords, key)?.staleSpec === "")
       store.update((tx) => removeRecord(tx, unmountedRecords, key));
   const owner = {
     service,
@@ -188,11 +190,29 @@ function compareMounts(
       (it) => it.source === source && written.some((one) => one.target === it.target),
     );
     const place = { slot: user.slot, target: taken?.target ?? target };
-    const record = { name, ...owner, ...place, staleSpec: "" };
+    const record = { name, ...owner, ...place, staleSpec: old?.staleSpec ?? "" };
     // The record's date must be that of the last unmounting, or a task in between would seem to be from a lost history.
     if (isEqual(old, record)) store.update((tx) => removeRecord(tx, unmountedRecords, key));
     store.update((tx) => putRecord(tx, unmountedRecords, key, record));
   }
+}
+
+/** Data that is only read stays noted, because nothing notes the end of a read-only mount. */
+function listWritten(
+  view: ReadView,
+  service: Service,
+  slots: readonly number[],
+): readonly Mounting[] {
+  return listMountings(view, service, slots).filter((it) => it.isWritable);
+}
+
+/** An image's volume returns only after its task has been placed, which may be on another node than the data. So may scratch space. */
+function endsUnmounting(mounting: Mounting): boolean {
+  const { service, source } = mounting;
+  const isOfImage = mountsOf(service)?.some(
+    (it) => it.source === source && keptOriginOf(it) === "image",
+  );
+  return !isOfImage && roleOf(service.spec, mounting) !== "scratch";
 }
 
 function mountsOf({ spec }: Service): readonly Mount[] | undefined {

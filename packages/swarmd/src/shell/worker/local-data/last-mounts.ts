@@ -41,6 +41,7 @@ export class LastMountsFile {
       adoptedBy: it.adoptedBy ?? "",
       departures: it.departures ?? {},
       image: it.image ?? "",
+      specIndex: it.specIndex ?? 0,
     }));
   }
 
@@ -51,7 +52,17 @@ export class LastMountsFile {
     const createdAt = meta.createdAt ? fromTimestamp(meta.createdAt) : 0;
     const service = serviceAnnotations.name;
     const image = task.spec.container?.image ?? "";
-    const mounts = { service, serviceId, slot, taskId, createdAt, image, ...listMounts(task) };
+    const specIndex = task.specVersion?.index ?? 0;
+    const mounts = {
+      service,
+      serviceId,
+      slot,
+      taskId,
+      createdAt,
+      image,
+      specIndex,
+      ...listMounts(task),
+    };
     await this.#lock
       .run(async () => {
         // Only the managers end a departure, because restored ones may start the task before they have heard of it.
