@@ -1,7 +1,8 @@
 // Tests `swarmctl up --upgrade` on hosts with systemd and Docker Engine. An earlier release's own swarmctl installs the
-// swarm, and creates a stack, the gateway, a sticky database, a cron job, a held canary, a user and a backup. The tests
-// run in order.
+// swarm, and creates a stack, the gateway, a sticky database, a directory, a cron job, a held canary, a user and a
+// backup. The tests run in order.
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import {
   installEngine,
@@ -28,8 +29,8 @@ import { Operator } from "../lib/hosts/operator.ts";
 import { offerRestic, removeLibatomic } from "../lib/hosts/package-source.ts";
 
 const releases = [
-  { version: "0.4.0", commit: "1fc9b518" },
-  { version: "0.5.0", commit: "871faf7f" },
+  { version: "0.4.0", commit: "1fc9b518", directory: "/srv/files/data", flags: "" },
+  { version: "0.5.0", commit: "871faf7f", directory: "./data", flags: "--home host-2:/srv/files" },
 ];
 const title = "a swarm of an earlier release with an application";
 const isPossible =
@@ -69,7 +70,7 @@ let certificates: readonly string[];
 let acknowledged: readonly string[];
 
 describe.runIf(isPossible).each(releases)(`${title}: $version`, { timeout: 600_000 }, (release) => {
-  beforeAll(() => installOldRelease(release.commit), setupTimeoutMs);
+  beforeAll(() => installOldRelease(release), setupTimeoutMs);
 
   afterAll(async () => {
     pebble?.stop();
@@ -78,21 +79,7 @@ describe.runIf(isPossible).each(releases)(`${title}: $version`, { timeout: 600_0
     await hosts?.destroy();
   });
 
-  test("is upgraded with no task restarted and no request failed", async () => {
-    const containers = await listContainers();
-    expect(containers, containers.join("\n")).toHaveLength(12);
-    await operator.installBuilt(await readTree(ownArchitecture()));
-    const stopClients = startClients();
-    const upgrade = await operator.run(["up", "--upgrade", ...names]);
-    // Outlasts the time that the last leader gives nodes to reconnect.
-    await awaitRuns(3).finally(stopClients);
-    expect(upgrade.status, upgrade.stderr).toBe(0);
-    expect(upgrade.stderr.match(/\S+: installed libatomic$/gm)).toEqual([
-      "host-3: installed libatomic",
-    ]);
-    expect(upgrade.stderr.match(/: upgraded$/gm)).toHaveLength(names.length);
-    expect(await listContainers()).toEqual(containers);
-  });
+  test("is upgraded with no task restarted and no request failed", expectSeamlessUpgrade);
 
   test("has run the cron job once for every scheduled time", async () => {
     const runs = await listRuns();
@@ -160,9 +147,46 @@ describe.runIf(isPossible).each(releases)(`${title}: $version`, { timeout: 600_0
     expect(status).not.toContain("Warning");
     expect(await vi.waitFor(() => readCertificates(shop), polling)).toEqual(certificates);
   });
+
+  test(
+    "switches to safe defaults with no task restarted and no request failed",
+    expectSeamlessSwitch,
+  );
+
+  test("then keeps a replica with its directory", async () => {
+    await sh(`${swarmctl} service update files_app --force --constraint-rm node.hostname==host-2`);
+    const starts = await collectLines("cat /srv/files/data/starts 2>/dev/null || true");
+    expect(starts).toEqual(["host-2 started", "host-2 started"]);
+  });
 });
 
-async function installOldRelease(commit: string): Promise<void> {
+async function expectSeamlessUpgrade(): Promise<void> {
+  const containers = await listContainers();
+  expect(containers, containers.join("\n")).toHaveLength(13);
+  await operator.installBuilt(await readTree(ownArchitecture()));
+  const stopClients = startClients();
+  const upgrade = await operator.run(["up", "--upgrade", ...names]);
+  // Outlasts the time that the last leader gives nodes to reconnect.
+  await awaitRuns(3).finally(stopClients);
+  expect(upgrade.status, upgrade.stderr).toBe(0);
+  expect(upgrade.stderr.match(/\S+: installed libatomic$/gm)).toEqual([
+    "host-3: installed libatomic",
+  ]);
+  expect(upgrade.stderr.match(/: upgraded$/gm)).toHaveLength(names.length);
+  expect(await listContainers()).toEqual(containers);
+}
+
+async function expectSeamlessSwitch(): Promise<void> {
+  const containers = await listContainers();
+  const stopClients = startClients();
+  const change = await operator.runScript(`${swarmctl} cluster update --defaults safe`);
+  // Nothing signals that no task will restart, so this outlasts the nodes' reports of their data.
+  await setTimeout(40_000).finally(stopClients);
+  expect(change.status, change.stderr).toBe(0);
+  expect(await listContainers()).toEqual(containers);
+}
+
+async function installOldRelease({ commit, directory, flags }): Promise<void> {
   const release = await buildInstallTree(commit);
   hosts = await DebianHosts.start(names);
   operator = await Operator.install(hosts, release);
@@ -171,6 +195,7 @@ async function installOldRelease(commit: string): Promise<void> {
   await sh(`swarmctl up ${names.join(" ")} --setting listen-users=0.0.0.0:4243
       ${swarmctl} gateway enable --email ops@example.com ${pebble.gatewayFlags.join(" ")}
       ${deploy}${createServices}`);
+  await deployDirectory(directory, flags);
   await vi.waitFor(() => query("CREATE TABLE writes (id uuid)"), polling);
   credential = (await sh(`${swarmctl} user add ci --role deployer --stack app`)).trim();
   await backUp();
@@ -178,6 +203,20 @@ async function installOldRelease(commit: string): Promise<void> {
   await expectAnswers();
   await expectCanaryShare(10);
   await vi.waitUntil(async () => (await listRuns()).length > 0, polling);
+}
+
+/** Each task adds a line to a file. The constraint only places the first one. */
+async function deployDirectory(directory: string, flags: string): Promise<void> {
+  await hosts.host("host-2").run("mkdir", "-p", "/srv/files/data");
+  const app = {
+    image: "swarmkit-test:latest",
+    init: true,
+    command: ["sh", "-c", "echo started >> /data/starts; exec sleep 86400"],
+    volumes: [`${directory}:/data`],
+    deploy: { placement: { constraints: ["node.hostname==host-2"] } },
+  };
+  await sh(`mkdir ~/files; cd ~/files; echo '${JSON.stringify({ services: { app } })}' > compose.yaml
+    ${swarmctl} stack deploy --resolve-image never ${flags} -f compose.yaml files`);
 }
 
 async function prepareHosts(): Promise<void> {
@@ -230,7 +269,7 @@ function startClients(): () => Promise<void> {
     const writes = await Promise.all(writers.map((stop) => stop()));
     acknowledged = writes.flatMap(({ rows }) => rows).sort();
     const counts = [...calls.map(({ done }) => done), ...writes.map(({ rows }) => rows.length)];
-    say(`Requests that each client completed during the upgrade: ${counts.join(", ")}`);
+    say(`Requests that each client completed meanwhile: ${counts.join(", ")}`);
     expect.soft(calls).toMatchObject(calls.map(() => ({ failures: [], ended: 0 })));
     expect.soft(writes.map(({ errors }) => errors)).toEqual(["", ""]);
     expect.soft(Math.min(...counts)).toBeGreaterThan(100);
