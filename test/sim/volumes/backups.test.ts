@@ -37,6 +37,22 @@ test("a restore does not replace the volume of another replica", async () => {
   expect(await run(steps)).toContain("node h2 has the data of shards.2 in volume shard");
 });
 
+test("a restore whose service has lost its volume meanwhile stops no reader", async () => {
+  const reader = [`${create} app --sticky-volumes --volume data:/a:ro box`, "wait 40"];
+  const restore = ["repository slow", "backup restore db -d", "wait 8"];
+  const update = ["service update -d db --volume spare:/a", "repository up", "wait 20"];
+  const log = await run([
+    ...db,
+    ...reader,
+    ...restore,
+    ...update,
+    "backup status",
+    "task ls --all",
+  ]);
+  expect(log).toContain("an update has taken volume data from the service");
+  expect(log.match(/ app\.1 /g)).toHaveLength(1);
+});
+
 test("a restore does not separate volumes that a task uses together", async () => {
   const log = await run([...db, ...app, "backup restore db --node h3"]);
   expect(log).toContain("the data is used with volume logs on h1; omit --node");

@@ -137,14 +137,15 @@ export function storeSteps(
 }
 
 /** Returns an error if an update has taken some of the restored data away from the service. */
-export function checkMounts({ view, service, restore }: RestoreRequest): Refusal | undefined {
+export function checkMounts(
+  { view, service, restore }: RestoreRequest,
+  steps: readonly RestoreStep[] = restore.steps,
+): Refusal | undefined {
   const writes = (slot: number, name: string): boolean =>
     listMounted(userOfSlot(view, service, slot)).some(
       (it) => it.name === name && (it.isWritable || restore.reverts.length > 0),
     );
-  const dropped = restore.steps.find(({ name, users }) =>
-    users.some(({ slot }) => !writes(slot, name)),
-  );
+  const dropped = steps.find(({ name, users }) => users.some(({ slot }) => !writes(slot, name)));
   if (dropped === undefined) return undefined;
   return obstacle(
     `an update has taken volume ${dropped.name} from the service during the restore; check its mounts, and restore it again`,

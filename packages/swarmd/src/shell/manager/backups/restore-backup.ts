@@ -170,6 +170,9 @@ export class RestoreRun {
     );
     const superseded = [...surviving, ...newer];
     const steps = loaded.filter((it) => !superseded.includes(it));
+    // A restore that cannot succeed must not stop the other users of its data.
+    const dropped = await this.#write((_, request) => checkMounts(request, steps));
+    if (dropped !== undefined) throw new Error(dropped.message);
     await this.#protectInnerMounts(steps);
     const targets = await listHeld(this.#context, serviceId, loaded);
     for (const step of superseded) await this.#forgetInner(step);
