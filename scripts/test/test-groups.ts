@@ -47,7 +47,7 @@ export const caseTables: readonly string[] = [
   ...listSimulations(
     "safe-data",
     `cases cases-seeded cluster-restores directory-moves global-cases imports later-nodes readers restore-cases
-     separate-copies user-copies`,
+     reverted-passwords separate-copies user-copies`,
   ),
   ...listSimulations(
     "stacks",

@@ -1,12 +1,14 @@
 // Nodes pull with the stored credentials for as long as a service exists. Findings never quote any part of them.
 
 import { listChangedPasswords } from "../backups/passwords.ts";
+import { protectsData } from "../local-data/protection.ts";
 import { listMembers } from "../pods/members.ts";
 import { claimKey, claimRecords } from "../records/ownership.ts";
 import { decodeFields, findRegistry, readRegistryCredentials } from "../registry-credentials.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findRecord } from "../swarm-state.ts";
 import type { Objections, Proposal, ProposedService } from "./proposal.ts";
+import { nameRisk } from "./risks.ts";
 
 const nearExpiryMs = 7 * 24 * 60 * 60_000;
 
@@ -69,15 +71,14 @@ function describeToken(registryAuth: string, nowMs: number | undefined): string 
   return leftMs <= nearExpiryMs ? "a token that has expired or expires within 7 days" : undefined;
 }
 
-export function findRevertedPasswords({
-  action,
-  after,
-  before,
-  name,
-}: ProposedService): Objections {
+export function findRevertedPasswords(
+  { action, after, before, name }: ProposedService,
+  { state }: Proposal,
+): Objections {
   if (before === undefined || (action !== "rollback" && action !== "restore")) return undefined;
   return listChangedPasswords(before.spec, after).map((variable) => ({
     reason: `${name} returns to an earlier ${variable}, but a rollback does not change the password in the database`,
     remedy: "if you have changed it there, deploy the earlier version with the current password",
+    risk: protectsData(state, before.spec) ? nameRisk("revert", name, variable) : undefined,
   }));
 }

@@ -4,7 +4,7 @@ import type { ChangeIntent, Finding } from "@swarmkit/proto/types";
 import { formatShellLine } from "../parse/index.ts";
 import type { Remedy } from "../text/action.ts";
 
-/** `drop` takes data away from a replica, `share` adds a writer, `split` adds replicas without the data, `replace` overwrites it, and `downgrade` gives it to an earlier image. `revert` and `clear` are about a stack's secrets and variables. */
+/** `drop` takes data away from a replica, `share` adds a writer, `split` adds replicas without the data, `replace` overwrites it, and `downgrade` gives it to an earlier image. `revert` and `clear` are about secrets, variables and database passwords. */
 export type RiskKind = "drop" | "share" | "split" | "replace" | "downgrade" | "revert" | "clear";
 
 /** A difference between a replica's data before and after a change. */

@@ -310,6 +310,11 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
     service: findRevertedSecrets,
     variable: findRevertedVariable,
   },
+  "reverted-password": {
+    summary: "A rollback returns to a password that the database may no longer accept",
+    refuses: "risks",
+    service: findRevertedPasswords,
+  },
   "cleared-variable": {
     summary: "A deployment empties a variable that is set",
     refuses: "risks",
@@ -343,10 +348,6 @@ export const admissionRules: Readonly<Record<string, AdmissionRule>> = {
   "lost-credentials": {
     summary: "A rollback recreates a service without its registry credentials",
     service: findLostCredentials,
-  },
-  "reverted-password": {
-    summary: "A rollback returns to a password that the database may no longer accept",
-    service: findRevertedPasswords,
   },
   "outdated-data": {
     summary: "A service keeps an earlier version of a secret or config from outside its stack",

@@ -30,7 +30,9 @@ export function findRollbackObstacle(
   if (missing !== undefined) return `${missing} has been removed`;
   const [finding] = reviewChanges(view, [{ updateService: { serviceId, rollback: "PREVIOUS" } }], {
     // The service has asked for this rollback, and what the failed version has written becomes an old copy.
-    intent: toIntent({ acceptedCodes: ["dropped-directory", "dropped-volume"] }),
+    intent: toIntent({
+      acceptedCodes: ["dropped-directory", "dropped-volume", "reverted-password"],
+    }),
     skipsWarnings: true,
   });
   if (finding?.severity === "error") return finding.reason;
