@@ -79,14 +79,15 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "raise the memory limit ('UPDATE --limit-memory SIZE'), or set one if the whole node ran out",
   ],
   [
-    /non-zero exit \(137\)/,
+    /non-zero exit \(137\)|exited \(137\) before/,
     "the container was killed, either manually or for exceeding its memory limit ('--limit-memory')",
   ],
   [
-    /non-zero exit \(12[67]\)/,
+    /non-zero exit \(12[67]\)|exited \(12[67]\) before/,
     "a command was not found or is not executable: check LOGS for its name",
   ],
-  [/unhealthy|before it became healthy/, "the health check failed: run LOGS to see the logs"],
+  [/before it became healthy/, "the program exited during its startup: run LOGS to see why"],
+  [/unhealthy/, "the health check failed: run LOGS to see the logs"],
   [
     /did not accept connections/,
     "run LOGS to see whether it listens on that port, and on all addresses; if it only needs longer to start, give it a health check",
