@@ -334,6 +334,13 @@ test("an automatic rollback names the services that keep the new version", async
   expect(await follow(remedy)).toEqual(["db:good-1", "web:good-1", "worker:good-1"]);
 });
 
+test("a failed update after a successful deployment names no other service", async () => {
+  const { deploy, problemOf, run } = await start();
+  await deploy("good-2", "good-2");
+  await run("service update --image web:exit-1 shop_web", 8);
+  expect(problemOf("web").reasons[0].why).not.toContain("shop_db");
+});
+
 test("a stack that has never worked is offered no rollback", async () => {
   const { deploy, run } = await start();
   await run("stack rm --yes shop");

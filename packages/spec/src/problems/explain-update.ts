@@ -1,7 +1,7 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { deploymentRecords } from "../deployments/records.ts";
+import { deploymentRecords, listStackRevisions } from "../deployments/records.ts";
 import { isAvailable, isInOvertime } from "../health.ts";
 import { isEqual, isTaskDirty, isUpdatePaused, isWanted, shortenImageName } from "../index.ts";
 import { adviseOnReason, parseReasons } from "../placement/index.ts";
@@ -81,6 +81,8 @@ export function explainUpdate(
 export function withRestOfStack(reason: Reason, service: Service, state: SwarmState): Reason {
   const stack = stackOf(service);
   if (stack === undefined || service.updateStatus?.state !== "ROLLBACK_COMPLETED") return reason;
+  // If the last deployment has succeeded, the failed update was of this service alone.
+  if (listStackRevisions(state, stack).at(-1)?.outcome === "deployed") return reason;
   const { startedAt = Infinity } = findRecord(state, deploymentRecords, stack) ?? {};
   const isUpdated = ({ updateStatus }: Service): boolean =>
     toMs(updateStatus?.startedAt) >= startedAt;
