@@ -1,33 +1,34 @@
 // What users see of a server whose node reports a database in no mount.
 import { expect, test } from "vitest";
 import { wireTexts } from "../../../packages/spec/src/text/wire-texts.ts";
+import { EmulatedTerminal } from "../../../packages/swarmctl/src/testing/emulated-terminal.ts";
 import { Scenario } from "./scenario.ts";
 
 const notice = wireTexts.databaseUnmounted.format("/pgdata");
 const refusal = wireTexts.databaseHeld.format("/pgdata");
 
-async function start() {
+async function start({ isEveryTask = false } = {}) {
   const scenario = new Scenario(1);
   const { world } = scenario;
   await scenario.do("safe");
-  const run = (line: string, changes = {}) => {
+  const run = (line: string, changes = {}, options = {}) => {
     const db = { image: "postgres:17", environment: { PGDATA: "/pgdata" }, volumes: ["db:/db"] };
     const file = { services: { db: { ...db, ...changes } }, volumes: { db: {} } };
-    return world.run({ line, files: { "compose.yaml": JSON.stringify(file) } });
+    return world.run({ line, files: { "compose.yaml": JSON.stringify(file) }, ...options });
   };
   let id = "";
   for (const { agent } of world.hosts) {
     const { enter } = agent;
     agent.enter = (task, state) => {
       if (state === "RUNNING") id ||= task.id;
-      if (task.id === id) agent.setError(id, notice);
+      if (task.id === id || (state === "RUNNING" && isEveryTask)) agent.setError(task.id, notice);
       return enter(task, state);
     };
     agent.refuseStop = (task) => (task.id === id ? refusal : undefined);
   }
   const first = await run(deploy);
   const listRunning = () => world.hosts.flatMap((it) => it.listRunning().map((task) => task.id));
-  return { first, id, listRunning, run, world };
+  return { first, id, listRunning, run, scenario, world };
 }
 
 const deploy = "stack deploy -c compose.yaml shop";
@@ -51,6 +52,21 @@ test("a corrected service starts once the database is given up", async () => {
   expect((await run(`task rm ${id}`)).stderr).toContain("loses its database in /pgdata");
   expect(await run(deploy, corrected)).toMatchObject({ exitCode: 0 });
   expect(listRunning()).not.toContain(id);
+});
+
+test("a start after a refused stop counts the old task, and gives the way out", async () => {
+  const { id, listRunning, run } = await start();
+  expect(await run("stop -p shop")).toMatchObject({ exitCode: 7 });
+  const terminal = new EmulatedTerminal();
+  const { exitCode } = await run("start -p shop", {}, { world: terminal.toWorld() });
+  expect(exitCode).toBe(7);
+  expect(terminal.text).toContain("0/1 tasks running (and an old task that cannot stop)");
+  const { stderr } = await run("start -p shop");
+  expect(stderr).toContain("the stop cannot be canceled");
+  expect(stderr).toContain(`swarmctl task rm ${id}`);
+  await run(`task rm ${id}`);
+  expect(await run("start -p shop")).toMatchObject({ exitCode: 0 });
+  expect(listRunning()).toHaveLength(1);
 });
 
 test("a directory that is no mount can be marked as scratch", async () => {

@@ -21,7 +21,7 @@ export function adviseRefusedStop({ id, status }: Task): string {
   const exec = `'swarmctl task exec ${id} sh'`;
   const remove = `run 'swarmctl task rm ${id}'`;
   return wireTexts.databaseHeld.parse(status.err)
-    ? `if you need the database, dump it first, since ${exec} still reaches it; to give it up, ${remove}`
+    ? `the stop cannot be canceled, and any replacement waits for it; if you need the database, dump it first, since ${exec} still reaches it; to give it up and continue, ${remove}`
     : `it stops as soon as it can save, and ${exec} still reaches it; to give up its latest keys, ${remove}`;
 }
 

@@ -20,6 +20,11 @@ const frameMs = 100;
 const tickMs = 500;
 const waitingHint =
   "Waiting until the tasks are running. Use --timeout 60s to limit the wait, or press Ctrl-C to stop waiting; the service is not affected";
+/** For the verdicts with which the count alone would mislead. */
+const countRemarks: Readonly<Partial<Record<Progress["verdict"]["kind"], string>>> = {
+  "rolled-back": " (rolled back)",
+  "stop-refused": " (and an old task that cannot stop)",
+};
 
 const eventStyle = withShortDigests(messageStyle);
 const liveStyle = highlight({ dim: /^ {2}.+/ });
@@ -90,8 +95,7 @@ export class RolloutOutput {
     const text = nextRun || formatCounts(service, progress.instances);
     const steps = nextRun ? [{ kind: "info", text } as const] : this.#takeReplicas(watched);
     const { kind } = progress.verdict;
-    // After a rollback, the count alone looks like a success.
-    const outcome = kind === "rolled-back" ? " (rolled back)" : "";
+    const outcome = countRemarks[kind] ?? "";
     if (terminal === undefined) this.#print(steps, [text]);
     else if (kind !== "done") this.#print(steps, [`${marks.bad} ${text}${outcome}`]);
     else if (!isUnchanged || this.#awaited.has(id)) this.#print(steps, [`${marks.good} ${text}`]);
