@@ -28,7 +28,7 @@ async function start({ isEveryTask = false } = {}) {
   }
   const first = await run(deploy);
   const listRunning = () => world.hosts.flatMap((it) => it.listRunning().map((task) => task.id));
-  return { first, id, listRunning, run, scenario, world };
+  return { first, id, listRunning, run, world };
 }
 
 const deploy = "stack deploy -c compose.yaml shop";
@@ -67,6 +67,24 @@ test("a start after a refused stop counts the old task, and gives the way out", 
   await run(`task rm ${id}`);
   expect(await run("start -p shop")).toMatchObject({ exitCode: 0 });
   expect(listRunning()).toHaveLength(1);
+});
+
+test.each([
+  ["a running task", []],
+  ["a held update", ["service update --env-add REV=2 shop_db"]],
+])("after a power loss with %s, the status points to the old copy", async (_, lines) => {
+  const { id, run, world } = await start({ isEveryTask: true });
+  expect((await run("status")).stdout).toContain("shop_db.1 can lose its database");
+  for (const line of lines) expect(await run(line)).toMatchObject({ exitCode: 7 });
+  const { agent } = world.hostOf(world.view.get("task", id).nodeId);
+  // An exit replaces the notice.
+  agent.setError(id, "");
+  agent.loseAll();
+  await world.wait(120_000);
+  const { stdout } = await run("status");
+  expect(stdout).toContain("shop_db.1 has started without its previous database");
+  expect(stdout).toContain(`task ${id}`);
+  expect(stdout).toContain("old copy of shop_db:/pgdata");
 });
 
 test("a directory that is no mount can be marked as scratch", async () => {

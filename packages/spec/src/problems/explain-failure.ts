@@ -126,7 +126,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 const memberPrefix = /^(sidecar|step) ([\w.-]+): /;
 
 /** The status message of a starting task. It stays in place if the start fails. */
-const startingMessage = "starting";
+export const startingMessage = "starting";
 
 /** Whether a task that is meant to keep running exited with 0 right after its start, as a daemon does when it forks. */
 export function hasExitedEarly(task: Task): boolean {

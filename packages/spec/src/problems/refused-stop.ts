@@ -2,9 +2,14 @@
 // or has its database in no mount. Only the deletion of the task, as by `task rm`, gives that data up.
 
 import type { Task } from "@swarmkit/proto/types";
-import { isWanted } from "../index.ts";
+import { isEqual, isTerminal, isWanted } from "../index.ts";
 import { mountRolesPolicy } from "../policies/data-policies.ts";
+import { mayHaveRun } from "../releases/downgrades.ts";
+import type { SwarmState } from "../swarm-state.ts";
+import { toMs } from "../text/time.ts";
 import { wireTexts } from "../text/wire-texts.ts";
+import { startingMessage } from "./explain-failure.ts";
+import { placeOf } from "./predecessor.ts";
 import type { Verdicts } from "./problem.ts";
 import type { Reason } from "./reason.ts";
 import type { SwarmFacts } from "./swarm-facts.ts";
@@ -44,6 +49,26 @@ export function explainUnmountedDatabase(task: Task): Reason | undefined {
   };
 }
 
+/**
+ * An earlier task with the same image and mounts had its database in no mount too. Only the node knows whether it has kept a
+ * copy.
+ */
+function explainLostDatabase(task: Task, state: SwarmState): Reason | undefined {
+  const toLayout = ({ spec: { container } }: Task) => [container?.image, container?.mounts];
+  const [previous] = state
+    .find("task", { by: "service", serviceId: task.serviceId })
+    .filter((it) => placeOf(it) === placeOf(task) && isTerminal(it.status.state) && mayHaveRun(it))
+    .filter((it) => it.status.message !== startingMessage)
+    .filter((it) => isEqual(toLayout(it), toLayout(task)))
+    .sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt));
+  if (previous === undefined) return undefined;
+  const copyOf = `${task.serviceAnnotations.name}:${readUnmountedDatabase(task)}`;
+  return {
+    why: `it replaces task ${previous.id}, whose database was in that task's container`,
+    remedy: `look for the old copy of ${copyOf} with 'swarmctl volume ls --old'; once that directory is in a volume, put the copy back with 'swarmctl volume revert'`,
+  };
+}
+
 /** Looks at all tasks, because a task that does not stop outlasts its slot and its service. */
 export function detectEndangeredData({
   nodesById,
@@ -57,6 +82,8 @@ export function detectEndangeredData({
       ? { why: `it ${refusal}`, remedy: adviseRefusedStop(task) }
       : explainUnmountedDatabase(task);
     if (reason === undefined) return [];
+    const loss = refusal ? undefined : explainLostDatabase(task, state);
+    const danger = loss ? "has started without its previous database" : "can lose its database";
     const code = refusal ? "stop-refused" : "database-unmounted";
     return {
       code,
@@ -64,8 +91,8 @@ export function detectEndangeredData({
       kind: "service",
       name: task.serviceAnnotations.name,
       severity: "error",
-      title: `Task ${nameTask(task, node)} ${refusal ? "cannot stop" : "can lose its database"}`,
-      reasons: [reason],
+      title: `Task ${nameTask(task, node)} ${refusal ? "cannot stop" : danger}`,
+      reasons: loss ? [loss, reason] : [reason],
       objectId: task.serviceId,
       taskId: task.id,
     } as const;
