@@ -36,21 +36,21 @@ const leading: readonly Column<ServiceSummary>[] = [
     ),
   },
 ];
-const trailing: readonly Column<ServiceSummary>[] = [
-  {
-    title: "Image",
-    width: "15%",
-    from: "wide",
-    sortBy: ({ image }) => image,
-    cell: ({ image }) => <ImageName image={image} />,
-  },
-  {
-    title: "Ports",
-    width: 166,
-    from: "wide",
-    cell: ({ ports }) => ports.join(", ").replaceAll("/tcp", "") || "–",
-  },
-];
+const imageColumn: Column<ServiceSummary> = {
+  title: "Image",
+  width: "15%",
+  from: "wide",
+  sortBy: ({ image }) => image,
+  cell: ({ image }) => <ImageName image={image} />,
+};
+const portsColumn: Column<ServiceSummary> = {
+  title: "Ports",
+  width: 166,
+  from: "wide",
+  cell: ({ ports }) => ports.join(", ").replaceAll("/tcp", "") || "–",
+};
+/** Also has the room of the ports, if no service publishes one. */
+const wideImageColumn: Column<ServiceSummary> = { ...imageColumn, width: "30%" };
 
 const noServices = (
   <Empty icon="services" title="No services yet">
@@ -71,9 +71,10 @@ export function ServiceTable({
     hasTrends ? { withServices: true, historySeconds: 600, stepSeconds: 10 } : undefined,
     historyDelayMs,
   );
-  const columns = useMemo(
-    () => [...leading, ...usageColumns(usage, trends), ...trailing],
-    [usage, trends],
-  );
+  const hasPorts = services.some(({ ports }) => ports.length > 0);
+  const columns = useMemo(() => {
+    const trailing = hasPorts ? [imageColumn, portsColumn] : [wideImageColumn];
+    return [...leading, ...usageColumns(usage, trends), ...trailing];
+  }, [usage, trends, hasPorts]);
   return <Table<ServiceSummary> label="Services" columns={columns} rows={services} empty={empty} />;
 }
