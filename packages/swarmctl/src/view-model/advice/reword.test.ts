@@ -146,3 +146,12 @@ test.each([
 ])("a link to %s on the screen of service '%s' does nothing: %s", (path, id, is) => {
   expect(isOpen(path, { section: "services", id, tab: "" }, mirror)).toBe(is);
 });
+
+test("a valid time is a part of its own, which the page shows in the reader's time zone", () => {
+  const text = "the data of 2027-01-10T14:04:21Z, not of 2027-13-10T14:04:21Z";
+  const parts = reword(text, undefined, { access: admin, mirror });
+  expect(parts.filter(({ kind }) => kind === "time")).toEqual([
+    { kind: "time", text: "2027-01-10T14:04:21Z" },
+  ]);
+  expect(show(text)).toBe(text);
+});

@@ -11,7 +11,7 @@ import { exceptions, type Place, places, terminalCommands } from "./places.ts";
 
 export type Part =
   /** A "name" is that of a button which is elsewhere, or which the user does not have. */
-  | { readonly kind: "text" | "code" | "name"; readonly text: string }
+  | { readonly kind: "text" | "code" | "name" | "time"; readonly text: string }
   | { readonly kind: "link"; readonly text: string; readonly path: string }
   | { readonly kind: "button"; readonly text: string; readonly action: Action };
 
@@ -31,6 +31,7 @@ interface Replacement {
 /** A command can contain shell-quoted arguments. */
 const quoted =
   /(?:\b([Rr]un|[Rr]epeat) (?:the )?)?'((?:swarmctl |docker |--)(?:[ =]'[^' ][^']*'|[^'])+)'(?!\w)/g;
+const utcTime = /(?<= )(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/;
 const adminSections = ["audit", "notifications", "users"];
 const tables = { nodes: "node", services: "service", stacks: "stack", tasks: "task" } as const;
 /** Longer texts are not searched, because the pattern can take quadratic time. */
@@ -46,7 +47,7 @@ export function reword(
   // Without a quoted command, "the command" is the page's own action.
   const text = given.includes("'") ? given : given.replace("run the command again", "try again");
   const parts: Part[] = [];
-  const say = (words: string) => words !== "" && parts.push({ kind: "text", text: words });
+  const say = (words: string) => parts.push(...splitTimes(words));
   const missing = new Set<Right>();
   let end = 0;
   for (const { 0: all, 1: verb, 2: command = "", index } of text.matchAll(quoted)) {
@@ -73,6 +74,13 @@ export function reword(
     .replace(parts.at(-1)?.kind === "link" ? /^ to (?:see the logs|list \w+(?=[.;]|$))/ : "", "");
   say(right ? `${rest.replace(/\.$/, "")}. Ask ${nameHolder(right)} to do this.` : rest);
   return parts;
+}
+
+function splitTimes(words: string): readonly Part[] {
+  return words.split(utcTime).flatMap((text, index): readonly Part[] => {
+    const isTime = index % 2 === 1 && !Number.isNaN(Date.parse(text));
+    return text === "" ? [] : [{ kind: isTime ? "time" : "text", text }];
+  });
 }
 
 function nameHolder(right: Right): string {

@@ -8,6 +8,7 @@ import type { Reason } from "../../../../view-model/summaries.ts";
 import { LiveContext } from "../data/live.ts";
 import { href, useLocation } from "../location.ts";
 import { capitalize } from "./status.tsx";
+import { formatDate } from "./text.tsx";
 
 /** Passed in, because the dialog that the button opens shows advice too. */
 export const AdviceButton = createContext<ComponentType<{ action: Action; isReady: boolean }>>(
@@ -51,6 +52,8 @@ function Piece({ part }: { part: Part }) {
   switch (part.kind) {
     case "text":
       return part.text;
+    case "time":
+      return <time dateTime={part.text}>{formatDate(Date.parse(part.text))}</time>;
     case "name":
       return <b>{part.text}</b>;
     case "code":
