@@ -149,6 +149,22 @@ test("a running program loses its empty mount only with consent", async () => {
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("before it stops")]);
 });
 
+test("a corrected path gets one warning, whose advice keeps the image's volume", async () => {
+  const world = await start({ db: { image: "store-a", volumes: ["data:/typo"] } });
+  const files = world.write("row");
+  const corrected = { db: { image: "store-a", volumes: ["data:/a"] } };
+  const { exitCode, stderr } = await world.attempt(corrected);
+  expect(stderr).toMatch(/shop_data would stay empty.*a name other than shop_data is enough/s);
+  expect([exitCode, stderr.includes("drop:shop_db:/typo")]).toEqual([1, false]);
+  expect(await world.deploy(corrected, { name: "other" })).not.toContain("no longer see");
+  expect([world.list()[0]?.source, world.read()]).toEqual(["other", files]);
+});
+
+test("an empty volume gets another path without consent", async () => {
+  const world = await start({ db: { image: "box", volumes: ["data:/typo"] } });
+  expect(await world.deploy({ db: withVolume("data") })).not.toContain("no longer see");
+});
+
 test("a global service becomes a replicated one only when its copy is known", async () => {
   const world = await start({ db: { ...withVolume("data"), deploy: { mode: "global" } } });
   const [, files] = world.write("row");

@@ -86,8 +86,11 @@ export function findTakeoverObstacle(
     replicas || listSlotRecords(state, name).filter((it) => it.keptPaths?.length).length;
   if (count > 1 && !volume.isPerSlot)
     return "each replica has its own files, so the volume's name must contain {{.Task.Slot}}";
-  if (listSlotCopies(state, spec, mount).length > 0)
-    return `volume ${mount.source} already has other data, on which the service would start`;
+  const copies = listSlotCopies(state, spec, mount);
+  if (copies.length > 0)
+    return copies.every(isUnusedCopy)
+      ? `volume ${mount.source} would stay empty, because only a volume that no task has mounted gets the files`
+      : `volume ${mount.source} already has other data, on which the service would start`;
   const sharer = others.find(
     (other) =>
       other.annotations.name !== name &&

@@ -187,7 +187,9 @@ export function explainAnonymousLoss(
   const retry =
     removals.length > 0
       ? `; to reuse this name, discard what it has with ${nameSome(removals)}`
-      : "";
+      : copies.length > 0
+        ? `; a name other than ${next?.source} is enough`
+        : "";
   const how = needs.length > 0 ? ` with ${needs.join(", ")} and` : "";
   // Only a stored service says which volumes a global one has kept.
   const isGone = owner.spec.global && state.get("service", owner.id) === undefined;

@@ -21,8 +21,11 @@ import { listSlotRecords, listSlots } from "../../local-data/read-model/slot-loc
 import { meantBy } from "../../local-data/read-model/volume-index.ts";
 import { formatShellLine } from "../../parse/index.ts";
 import { listMembers, splitMark } from "../../pods/members.ts";
+import { hasPreDeployHook } from "../../pods/steps.ts";
 import { programOf } from "../../pods/writers.ts";
 import { runsAsJob } from "../../policies/cron-policies.ts";
+import { isPolicySet } from "../../policies/policy.ts";
+import { canaryPolicy } from "../../policies/release-policies.ts";
 import { ownerIdOf } from "../../releases/runs.ts";
 import { isGlobal } from "../../service-mode.ts";
 import { stackOf } from "../../stack/labels.ts";
@@ -105,7 +108,7 @@ function compareWith(
   const owned = isCompared ? listOwned(proposal, service).filter((it) => !isTaken(it)) : [];
   const losses = (mayLose ? owned : []).flatMap((it) => {
     const loss = findLoss(service, it, change, proposal);
-    if (loss === undefined) return [];
+    if (loss === undefined || (!isGone && isCorrected(it, owned, change))) return [];
     const judged = isGone
       ? { ...loss, formerPlace: sourceOf(service.spec, it.mount, it.slot) }
       : it.isEmpty
@@ -123,6 +126,25 @@ function compareWith(
   ];
   // Docker's users remove a service in order to start afresh.
   return isGone ? found.map((it) => ({ ...it, isOnlyRisk: true })) : found;
+}
+
+/** An empty mount was at the wrong path if it only gets another path, or makes way for a volume where the anonymous files are. */
+function isCorrected(
+  { isEmpty, mount }: OwnedData,
+  owned: readonly OwnedData[],
+  { action, after, before }: ProposedService,
+): boolean {
+  // In a gradual update, an old task can fill the mount, and a promotion asks nobody.
+  const isHeld = action === "stage" || isPolicySet(canaryPolicy, after) || hasPreDeployHook(after);
+  if (isHeld || before?.spec.replicated?.replicas !== 1) return false;
+  const findAt = ({ target }: Mount): Mount | undefined =>
+    mountsOf(after).find((it) => pathKeyOf(it.target) === pathKeyOf(target));
+  if (!isEmpty || findAt(mount) !== undefined) return false;
+  if (mountsOf(after).some((it) => it.source === mount.source && !it.readonly)) return true;
+  return owned
+    .filter((it) => !it.isEmpty && isAnonymous(it.mount))
+    .map((it) => findAt(it.mount))
+    .some((it) => it !== undefined && isLocalVolume(it) && !isAnonymous(it));
 }
 
 /**
