@@ -303,6 +303,16 @@ test("the plan says in one line which services will wait", async () => {
   expect(await new Hosts().ctl("stack deploy --dry-run", compose)).not.toContain("wait for it");
 });
 
+test("a service that has marked its share is not advised to mark it", async () => {
+  const app = user("/mnt/share:/data", { labels: { "swarmkit.ts.mounts": "/data=shared" } });
+  const hosts = await createHosts();
+  expect(await hosts.ctl("stack deploy --dry-run", stack({ app }))).not.toContain("To mark");
+  const db = user("/var/lib/db");
+  expect(await hosts.ctl("stack deploy", stack({ app, db }))).toContain("To mark");
+  const changed = stack({ app: { ...app, user: "al" }, db });
+  expect(await hosts.ctl("stack deploy --dry-run", changed)).not.toContain("wait for it");
+});
+
 test.each([
   [{}, true],
   [{ mode: "global" }, false],

@@ -16,28 +16,33 @@ import { type ServiceStep, toPlannedSpec } from "../plan/service-plan.ts";
 
 const markAdvice = `To mark a mount as disposable, or as storage that the hosts share, add '${mountRolesPolicy.label}: /cache=scratch,/uploads=shared' to deploy.labels`;
 
-/** On a terminal, an update does not repeat the note. */
+/** An update does not repeat the note on a terminal, or for a service whose data is all marked as shared. */
 export function describeWaits(
   { services }: StackPlan,
   cluster: ClusterSpec | undefined,
   isTerminal: boolean,
 ): readonly Message[] {
   const waiting = services.filter((step) => listTies(toPlannedSpec(step), cluster).length > 0);
-  const isKnown = (step: ServiceStep): boolean =>
-    step.kind === "keep" ||
-    (isTerminal && step.kind !== "create" && listTies(step.service.spec, cluster).length > 0);
-  if (waiting.every(isKnown)) return [];
-  const names = waiting.map((step) => {
+  const mayBeShare = (step: ServiceStep): boolean => {
     const spec = toPlannedSpec(step);
-    const mayBeShare = listTies(spec, cluster).every(
+    return listTies(spec, cluster).every(
       (it) => it.type === "BIND" && roleOf(spec, it) === "shared",
     );
-    return `${step.wanted.key}${mayBeShare ? " (unless it is on a share)" : ""}`;
-  });
+  };
+  const isKnown = (step: ServiceStep): boolean =>
+    step.kind === "keep" ||
+    ((isTerminal || mayBeShare(step)) &&
+      step.kind !== "create" &&
+      listTies(step.service.spec, cluster).length > 0);
+  if (waiting.every(isKnown)) return [];
+  const names = waiting.map(
+    (step) => `${step.wanted.key}${mayBeShare(step) ? " (unless it is on a share)" : ""}`,
+  );
+  const advice = waiting.every(mayBeShare) ? "" : `. ${markAdvice}`;
   return [
     {
       kind: "note",
-      text: `if the host with their data fails, these services wait for it: ${names.join(", ")}. One that has yet to write its first file starts elsewhere instead. ${markAdvice}`,
+      text: `if the host with their data fails, these services wait for it: ${names.join(", ")}. One that has yet to write its first file starts elsewhere instead${advice}`,
     },
   ];
 }
