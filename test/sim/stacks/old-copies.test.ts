@@ -103,7 +103,7 @@ test("the copy that a move has left is put back on the service's new node", asyn
 test("if that node is lost, the service returns to the old copy's", async () => {
   const { hosts, other, own } = await afterMove();
   await hosts.setPower(other, false);
-  await hosts.ctl("volume revert data");
+  expect((await hosts.ctl("volume revert data")).match(/^\S+$/gm)).toEqual(["data"]);
   expect([hosts.node(own).read("data"), hosts.runningOn]).toEqual([first, [own]]);
   await hosts.setPower(other, true);
   expect(await hosts.listOld()).toContain(`data ${other} data choice`);

@@ -18,7 +18,7 @@ import { textFlag } from "../../cli/flags/flag-records.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
 import { nameSome } from "../../format/names.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
-import { awaitRestored } from "../../operations/backups/await-restores.ts";
+import { followRestores } from "../../operations/backups/await-restores.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
@@ -92,7 +92,7 @@ export async function putBack(context: CommandContext, reverts: readonly Revert[
       kind: "progress",
       text: `${service}: replacing ${target} with the old copy ${name}`,
     });
-  await awaitRestored(redirectOutput(context, "stderr"), new Map([[service, restoreId]]), []);
+  await followRestores(redirectOutput(context, "stderr"), new Map([[service, restoreId]]), []);
   for (const { target } of reverts) context.report([], { write: `${target}\n` });
 }
 

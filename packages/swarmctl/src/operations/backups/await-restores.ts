@@ -37,12 +37,22 @@ import {
 /** A name that needs quotes is not matched, so the undo reports that it leaves that data out. */
 const undoPattern = /^'swarmctl volume revert ([^']+?)(?: --node ([^' ]+))?'$/;
 
-/** `restores` has the IDs by service name. One failure does not hide the results of the others. */
+/** Prints the names of the services once they run. */
 export async function awaitRestored(
   context: CommandContext,
   restores: ReadonlyMap<string, string>,
   otherIds: readonly string[],
 ): Promise<void> {
+  for (const name of await followRestores(context, restores, otherIds))
+    context.report([], { write: `${name}\n` });
+}
+
+/** `restores` has the IDs by service name. One failure does not hide the results of the others. Returns the services' names. */
+export async function followRestores(
+  context: CommandContext,
+  restores: ReadonlyMap<string, string>,
+  otherIds: readonly string[],
+): Promise<ReadonlySet<string>> {
   const ids = new Set(otherIds);
   const errors: CliError[] = [];
   for (const [name, id] of restores) {
@@ -61,11 +71,10 @@ export async function awaitRestored(
   const sinceIndex = await findLastEnd(context, [...ids]);
   await awaitServices(context, services, { isScaling: true, sinceIndex });
   for (const name of restores.keys()) await awaitBackupOfRestored(context, name);
-  for (const name of new Set([
+  return new Set([
     ...restores.keys(),
     ...services.filter(({ id }) => otherIds.includes(id)).map(serviceName),
-  ]))
-    context.report([], { write: `${name}\n` });
+  ]);
 }
 
 export interface UndoCopy {
