@@ -60,8 +60,8 @@ export const caseTables: readonly string[] = [
   ...listSimulations(
     "volumes",
     `accidents/replacement anonymous-backups anonymous-volumes backups cases changed-containers configuration-files
-     hidden-files holders interrupted-changes jobs-and-globals lost-hosts protection renamed-services restored-paths
-     restored-specs server-directories shares`,
+     hidden-files holders interrupted-changes jobs-and-globals lost-hosts protection rebalances renamed-services
+     restored-paths restored-specs server-directories shares`,
   ),
 ];
 

@@ -306,6 +306,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     sourceId: nodeId,
     targetId: "test-target",
     skipsCopy: true,
+    leavesScratch: true,
     acceptedRisks: ["drop:moved:/data"],
     phase: "done",
     copiedBytes: 5_000_000_000,

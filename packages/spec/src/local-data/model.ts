@@ -69,6 +69,7 @@ export {
   type DataNode,
   failsOver,
   findDataNode,
+  isPortable,
   waitsForNode,
 } from "./read-model/bindings.ts";
 export { copyOn, reaches, usersOf } from "./read-model/copy-users.ts";

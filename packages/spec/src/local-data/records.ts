@@ -68,6 +68,8 @@ export interface MoveRecord {
   readonly sourceId: string;
   /** Whether the task uses the volumes that the target already has, or empty ones. */
   readonly skipsCopy: boolean;
+  /** Whether a portable replica leaves its scratch volumes, and the other tasks that use them, on the source. */
+  readonly leavesScratch: boolean;
   /** The names of the risks to which the user has consented. */
   readonly acceptedRisks: readonly string[];
   readonly isDrain: boolean;
@@ -99,6 +101,7 @@ export const newMove: MoveRecord = {
   targetId: "",
   sourceId: "",
   skipsCopy: false,
+  leavesScratch: false,
   acceptedRisks: [],
   isDrain: false,
   phase: "requested",

@@ -214,6 +214,14 @@ export function failsOver(state: SwarmState, task: Task): boolean {
     .every(({ directory, role }) => (mayLeave || role === "shared") && isOnShare(directory));
 }
 
+/** Whether another node can run the replica on the same data: all that it keeps on hosts is scratch space, or a share that it may leave. */
+export function isPortable(state: SwarmState, user: VolumeUser): boolean {
+  if (findStackHome(state, user) !== undefined || staysOnNode(state, user)) return false;
+  return bindingsOf(state, user)
+    .filter(({ isWritable, kind, name }) => kind !== "path" || (isWritable && !isSystemPath(name)))
+    .every(({ directory, isFree, role }) => isFree && (role === "scratch" || isOnShare(directory)));
+}
+
 function locateAll(state: SwarmState, user: VolumeUser): readonly Located[] {
   const all = listMounted(user);
   if (all.length === 0) return [];

@@ -158,7 +158,8 @@ export class Planner {
       const service = this.#before.get("service", id);
       const reason =
         service &&
-        (findRebalanceObstacle(service, view) ?? findRecord(view, rebalanceRecords, id)?.reason);
+        (findRebalanceObstacle(service, this.#before) ??
+          findRecord(view, rebalanceRecords, id)?.reason);
       return service && reason ? [[service.spec.annotations.name, reason] as const] : [];
     });
     const heldServices = subjects.filter(isUpdatePaused).map(({ spec }) => spec.annotations.name);

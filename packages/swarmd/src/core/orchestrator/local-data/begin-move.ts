@@ -3,7 +3,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { drainedFrom } from "@swarmkit/spec/clusters";
-import { describeDoubt, findDataNode, locateVolumes } from "@swarmkit/spec/data-model";
+import { describeDoubt, findDataNode, isPortable, locateVolumes } from "@swarmkit/spec/data-model";
 import { takesTasks } from "@swarmkit/spec/fitness";
 import { overtimeMsMax } from "@swarmkit/spec/health";
 import { taskMarkers } from "@swarmkit/spec/labels";
@@ -34,10 +34,12 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   // A drain's move keeps the drained node as its source, because the drain recognizes its failed moves by that.
   const sourceId = request.isDrain ? request.sourceId : dataNodeId;
   const user = slotOfService(service, request.slot);
-  const group = request.skipsCopy ? undefined : findMoveGroup(transaction, user, sourceId);
+  const group = findGroup(world, request, sourceId);
   const holder = findMoveHolder(transaction, user, { ...request, sourceId }, group);
-  // Backups start on a schedule, which must not decide whether a move succeeds.
-  if (holder?.operation === "backup" && request.error === "") return {};
+  // Backups start on a schedule, which must not decide whether a move succeeds. Replicas leave a common scratch volume in turn.
+  const waits =
+    holder?.operation === "backup" || (holder?.operation === "move" && request.leavesScratch);
+  if (waits && request.error === "") return {};
   const held = request.error || (holder && describeHolder(holder));
   const refusal = held ?? (request.skipsCopy ? checkChoice(world, request) : undefined);
   if (refusal !== undefined) return { phase: "failed", sourceId, error: refusal };
@@ -66,6 +68,19 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   const [own] = move.slot === 0 ? [] : members;
   const taskId = own === undefined ? restarts.newTaskId() : createIncoming(world, move, own);
   return { ...found, phase: "placing", taskId };
+}
+
+/** A move that takes what its target has gets no group. The marks can have changed since the request. */
+function findGroup(
+  { transaction, service }: MoveWorld,
+  { leavesScratch, skipsCopy, slot }: MoveRecord,
+  sourceId: string,
+): MoveGroup | undefined {
+  if (skipsCopy) return undefined;
+  const user = slotOfService(service, slot);
+  return leavesScratch && isPortable(transaction, user)
+    ? { volumes: [], companions: [], tasks: [], services: [], globalWriter: undefined }
+    : findMoveGroup(transaction, user, sourceId);
 }
 
 /** The new task comes first. That reserves its resources and pulls its image while the old task still runs. */

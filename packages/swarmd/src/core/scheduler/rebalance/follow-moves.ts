@@ -21,7 +21,13 @@ export function requestMoves(
 ): void {
   store.update((transaction) => {
     for (const { target, task } of moves) {
-      const move = { ...newMove, serviceId: service.id, slot: task.slot, targetId: target.id };
+      const move = {
+        ...newMove,
+        serviceId: service.id,
+        slot: task.slot,
+        targetId: target.id,
+        leavesScratch: true,
+      };
       putRecord(transaction, moveRecords, keyOfSlot(service, task.slot), move);
     }
     const slots = moves.map(({ task }) => task.slot).join(",");

@@ -17,7 +17,7 @@ import type { Batch, StoreEvent } from "../../store/types.ts";
 import { AutoRebalance } from "./auto-rebalance.ts";
 import { countMisplaced, type Placement } from "./find-move.ts";
 import { concludeRound, requestMoves, roundMsMax } from "./follow-moves.ts";
-import { findRebalanceObstacle } from "./rebalances.ts";
+import { findRebalanceObstacle, omitTied } from "./rebalances.ts";
 import { Round } from "./round.ts";
 
 /** Nodes and tasks examined in one step. A search of a large swarm takes several, so that the leader stays responsive. */
@@ -163,7 +163,8 @@ export class Rebalancer {
 
 /** Returns the tasks by slot, or why none of them may move. */
 function findMovable(store: Batch, { record, service }: Rebalance): Task[] | string {
-  const obstacle = findRebalanceObstacle(service, store);
+  // A task that has just moved counts as tied until its node has reported the share.
+  const obstacle = findRebalanceObstacle(service, store, record.movesCount > 0);
   if (obstacle !== undefined) return obstacle;
   // Other changes to the swarm could otherwise keep a rebalance going forever.
   if (record.movesCount >= 3 * replicasOf(service) && record.movesCount > 0)
@@ -176,7 +177,7 @@ function findMovable(store: Batch, { record, service }: Rebalance): Task[] | str
     new Set(tasks.map(({ slot }) => slot)).size === tasks.length &&
     placed.every(({ status }) => status.state === "RUNNING");
   return isSteady
-    ? placed.sort((left, right) => left.slot - right.slot)
+    ? omitTied(store, service, placed).sort((left, right) => left.slot - right.slot)
     : "some of its tasks are starting or being replaced";
 }
 
