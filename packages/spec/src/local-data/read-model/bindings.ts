@@ -214,7 +214,10 @@ export function failsOver(state: SwarmState, task: Task): boolean {
     .every(({ directory, role }) => (mayLeave || role === "shared") && isOnShare(directory));
 }
 
-/** Whether another node can run the replica on the same data: all that it keeps on hosts is scratch space, or a share that it may leave. */
+/**
+ * Whether another node can run the replica on the same data: all that it keeps on hosts is scratch space, or a share that it may leave.
+ * An unused mount may get files as the task stops, and only protection keeps a task off a share's bare mount point.
+ */
 export function isPortable(state: SwarmState, user: VolumeUser): boolean {
   if (findStackHome(state, user) !== undefined || staysOnNode(state, user)) return false;
   return bindingsOf(state, user)
