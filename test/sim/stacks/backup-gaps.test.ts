@@ -117,3 +117,30 @@ test("one command backs up and verifies several services, each once", async () =
   const output = await hosts.ctl("backup run --verify shop_app other shop_app");
   expect(output.match(/(?<=^Verified backup \S+ of )\S+/gm)).toEqual(["shop_app", "other"]);
 });
+
+test.each([
+  [
+    "request",
+    "service update shop_app --label-rm swarmkit.ts.backup-method",
+    "backup run shop_app failed",
+  ],
+  [
+    "backup",
+    "service update shop_app --backup-method mysql --replicas 0",
+    "cannot back up shop_app",
+  ],
+  [
+    "verification",
+    "service update shop_app --verify-command check",
+    "cannot verify the backup of shop_app",
+  ],
+])("a service's failed %s does not stop the command for the others", async (_, change, error) => {
+  const hosts = await start(["a:/a"], live, ["shop_a"]);
+  hosts.fill(["files"], "saved");
+  hosts.checkStatus = () => 1;
+  await hosts.ctl("service create --name other --volume files:/b --backup-method live app");
+  await hosts.ctl(change);
+  const output = await hosts.fail("backup run --verify shop_app other");
+  expect(output).toContain(`Error: ${error}`);
+  expect(output).toMatch(/^Saved other as backup (\S+) .*^Verified backup \1 of other$/ms);
+});

@@ -23,6 +23,8 @@ export class DatabaseHosts extends BackupHosts {
   /** Returns whether a running task exits now. */
   crashes: (task: Task) => boolean = () => false;
   log = "";
+  /** The exit status of the command `check`, which changes no files. */
+  checkStatus: (task: Task) => number = () => 0;
   #execution: { readonly task: Task; readonly words: readonly string[] } | undefined;
 
   constructor() {
@@ -88,7 +90,11 @@ export class DatabaseHosts extends BackupHosts {
       this.#execution = { task, words: JSON.parse(await readText(present(call.body, "body"))).Cmd };
       return toReply(201, JSON.stringify({ Id: "1" }));
     }
-    if (call.path === "/exec/1/json") return toReply(200, JSON.stringify({ ExitCode: 0 }));
+    if (call.path === "/exec/1/json") {
+      const { task, words } = present(this.#execution, "an execution");
+      const status = words[0] === "check" ? this.checkStatus(task) : 0;
+      return toReply(200, JSON.stringify({ ExitCode: status }));
+    }
     return call.path === "/exec/1/start" ? this.#execute(call) : super.callNode(id, call, signal);
   }
 
@@ -107,6 +113,7 @@ export class DatabaseHosts extends BackupHosts {
     if (words[3] === "sh")
       return toReply(101, toFrame(`${toArchive(this.host.read(source) ?? {})}${words[4]}000`));
     const input = await readText(present(body, "body"));
+    if (words[0] === "check") return toReply(101, "");
     this.seenByLoader = Object.fromEntries(
       mounts.map((it) => [it.target, this.host.read(it.source)]),
     );
