@@ -144,3 +144,44 @@ test.each([
   expect(output).toContain(`Error: ${error}`);
   expect(output).toMatch(/^Saved other as backup (\S+) .*^Verified backup \1 of other$/ms);
 });
+
+/** The first backup is verified. The verify command exits with `status` for the second. */
+async function failVerification(policies: object, status = 1) {
+  const hosts = await start(["a:/a"], { ...policies, "verify-command": "check" }, ["shop_a"]);
+  const good = await hosts.backUp("--verify");
+  hosts.fill(["shop_a"], "broken");
+  hosts.checkStatus = () => status;
+  const [bad = ""] = (await hosts.fail("backup run --verify shop_app")).split("\n");
+  hosts.fill(["shop_a"], "present");
+  const read = () => hosts.host.read("shop_a").file;
+  return { hosts, good, bad, read, advice: `swarmctl backup restore shop_app --id ${good}` };
+}
+
+test("protected data is replaced with a backup that failed its verification only on request", async () => {
+  const { hosts, good, bad, read, advice } = await failVerification(live);
+  expect(await hosts.ctl("backup ls shop_app")).toMatch(
+    new RegExp(`${good} .*verified\\n${bad} .*verify failed\\n`),
+  );
+  expect(await hosts.fail("backup restore shop_app")).toContain(advice);
+  expect(await hosts.fail("backup restore shop_app --at 0s")).toContain(advice);
+  expect(read()).toBe("present");
+  for (const flag of ["--as copy", `--accept-risk replace:shop_app:${bad}`, `--id ${bad}`])
+    expect(await hosts.ctl(`backup restore shop_app ${flag}`)).toContain(`Warning: backup ${bad}`);
+  expect(read()).toBe("broken");
+  expect(await hosts.ctl(advice.replace("swarmctl ", ""))).not.toContain("its verification");
+  expect(read()).toBe("saved");
+});
+
+test("without protection, a failed verification is a warning until the backup passes", async () => {
+  const { hosts, bad, read, advice } = await failVerification({ "backup-method": "live" });
+  expect(await hosts.ctl("backup restore shop_app")).toContain(advice);
+  expect(read()).toBe("broken");
+  hosts.checkStatus = () => 0;
+  await hosts.ctl(`backup verify shop_app --id ${bad}`);
+  expect(await hosts.ctl("backup ls shop_app")).not.toContain("verify failed");
+});
+
+test.each([127, 137])("a verify command's status %i does not delay a restore", async (status) => {
+  const { hosts } = await failVerification(live, status);
+  expect(await hosts.ctl("backup restore shop_app")).not.toContain("its verification");
+});

@@ -22,6 +22,8 @@ export interface Verification {
   readonly verifiedAt: number;
   /** Says which files that backup may lack. */
   readonly warning: string;
+  /** The backups that the verify command has rejected, and that have not passed since. Other failures say nothing about the data. */
+  readonly failedIds: readonly string[];
   /** Why the latest backup has not passed. */
   readonly error: string;
   readonly failures: number;
@@ -48,6 +50,7 @@ export const newVerification: Verification = {
   savedAt: 0,
   verifiedAt: 0,
   warning: "",
+  failedIds: [],
   error: "",
   failures: 0,
   nextAt: 0,

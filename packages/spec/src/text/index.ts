@@ -1,5 +1,6 @@
 // Names, times and quantities as people read them.
 
+export { describeFailedBackup } from "../backups/failed-backups.ts";
 export {
   adviseRecovery,
   adviseRetry,

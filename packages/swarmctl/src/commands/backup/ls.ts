@@ -5,6 +5,7 @@ import {
   toBackupTable,
   toListedBackup,
 } from "../../format/local-data/backup-tables.ts";
+import { loadVerifications } from "../../operations/backups/failed-backups.ts";
 import { findDeployerStacks, outsideStacks } from "../../operations/caller-rights.ts";
 import { type AnyCommand, defineCommand } from "../../operations/command/define-command.ts";
 
@@ -38,7 +39,9 @@ export const backupLs: AnyCommand = defineCommand<ListFlags & { readonly all: bo
       context.tell(
         "No service of that name has backups. 'swarmctl backup ls --all' lists them all.\n",
       );
-    const objects = filterObjects(keys, flags.filter, backups.map(toListedBackup));
+    const verifications = await loadVerifications(context);
+    const listed = backups.map((it) => toListedBackup(it, verifications.get(it.service)));
+    const objects = filterObjects(keys, flags.filter, listed);
     const makeTable = () => toBackupTable(objects, context.nowMs);
     await writeList(context, flags, { objects, makeTable });
   },

@@ -27,6 +27,7 @@ import {
   describeOpenRisks,
 } from "../../operations/backups/await-restores.ts";
 import { checkPredecessor, checkPredecessors } from "../../operations/backups/check-predecessor.ts";
+import { checkVerification } from "../../operations/backups/failed-backups.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import {
   type AnyCommand,
@@ -206,6 +207,9 @@ async function restoreData(
     copyName === "" &&
     [record.nodeId, ""].includes(nodeId) &&
     [record.command, ""].includes(command);
+  const isChosen = Boolean(flags.id || failed?.backupId || isUnderWay);
+  const replaced = isChosen || copyName !== "" ? undefined : service;
+  await checkVerification(context, backup, formatTarget(service, flags), replaced);
   const restoreId = isUnderWay
     ? record.id
     : (await client.call("RestoreBackup", request)).restoreId;
@@ -216,6 +220,15 @@ async function restoreData(
   if (flags.detach === true) return;
   const lastId = await repeatWithConsent(context, name, restoreId, request);
   await awaitRestored(context, new Map([[name, lastId]]), []);
+}
+
+/** Returns the words that repeat this restore with another backup. */
+function formatTarget(service: Service, { as, from, node }: FlagValues<Flags>): readonly string[] {
+  const given = Object.entries({ from, node, as });
+  return [
+    serviceName(service),
+    ...given.flatMap(([flag, text]) => (text ? [`--${flag}`, text] : [])),
+  ];
 }
 
 /** The leader finds a risk only once it has chosen the nodes, and fails the restore before any change. Returns the ID to follow. */
@@ -331,6 +344,7 @@ export async function reviewRestore(
     await awaitRepository(context, () =>
       client.call("PlanRecreation", { name, backupId: backup.id }),
     );
+  else await checkVerification(context, backup, [name]);
   await warnOfMismatch(context, backup);
   const { backupId, savedAt = 0 } = (await findRecord(client, statusRecords, name))?.record ?? {};
   if (backupId !== backup.id && savedAt > backup.timeMs)

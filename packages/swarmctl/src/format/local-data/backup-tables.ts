@@ -39,8 +39,12 @@ export interface ListedStatus extends Pick<BackupStatus, "backupId" | "bytes" | 
   readonly messages: readonly string[];
 }
 
-export function toListedBackup(backup: BackupEntry): ListedBackup {
+export function toListedBackup(
+  backup: BackupEntry,
+  verification: Verification = newVerification,
+): ListedBackup {
   const { id, service, method, files, timeMs, bytes } = backup;
+  const hasFailed = verification.failedIds.includes(id);
   const marks = {
     unscheduled: backup.isUnscheduled,
     pinned: backup.isPinned,
@@ -48,6 +52,8 @@ export function toListedBackup(backup: BackupEntry): ListedBackup {
     foreign: backup.isForeign,
     [`swarm ${backup.otherSwarmId}`]: backup.otherSwarmId !== "",
     "may lack files": files.some(({ warning }) => warning !== undefined),
+    verified: id === verification.backupId && !hasFailed,
+    "verify failed": hasFailed,
   };
   const notes = Object.entries(marks).flatMap(([note, applies]) => (applies ? note : []));
   return {

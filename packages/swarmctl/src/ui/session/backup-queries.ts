@@ -3,6 +3,7 @@ import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toListedBackup } from "../../format/local-data/backup-tables.ts";
 import { awaitRepository } from "../../operations/backups/await-repository.ts";
+import { loadVerifications } from "../../operations/backups/failed-backups.ts";
 import { loadBackupStatuses } from "../../operations/backups/load-statuses.ts";
 import type { CommandContext } from "../../operations/command/context.ts";
 import type { QueryResult } from "../../view-model/queries.ts";
@@ -14,13 +15,14 @@ export async function listBackups(context: CommandContext): Promise<QueryResult<
   );
   if (repository === undefined) return { rows: [], notes: [] };
   const { backups } = await awaitRepository(context, () => client.call("ListBackups", {}));
+  const verifications = await loadVerifications(context);
   const rows = backups.map((backup) => ({
     id: backup.id,
     name: backup.service,
     createdAt: backup.timeMs,
     method: backup.method,
     bytes: backup.bytes,
-    marks: toListedBackup(backup).notes,
+    marks: toListedBackup(backup, verifications.get(backup.service)).notes,
   }));
   return { rows: rows.reverse(), notes: [] };
 }

@@ -55,6 +55,7 @@ import {
   resetVerifications,
   syncVerifications,
   type VerifyJob,
+  type VerifyOutcome,
 } from "./verification.ts";
 import { removeVerifiers } from "./verify-loader.ts";
 
@@ -86,7 +87,7 @@ interface ImagesJob {
 
 export type RepositoryJob = CheckJob | SaveJob | VerifyJob | RestoreJob | ImagesJob;
 /** The other jobs have only an error, which is empty after a success. */
-export type RepositoryResult = Interruption | BackupOutcome;
+export type RepositoryResult = Interruption | BackupOutcome | VerifyOutcome;
 
 interface RepositoryPlannerOptions {
   readonly ids: IdSource;

@@ -25,7 +25,13 @@ import { stackOf } from "@swarmkit/spec/stack";
 import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
 import { type BackupOutcome, findServiceOfKey, findStatus } from "./backup-status.ts";
@@ -39,6 +45,8 @@ const dayMs: Millis = 24 * hourMs;
 const retryDelays = { firstMs: 5 * 60_000, maxMs: dayMs };
 const lateMs: Millis = 3 * dayMs;
 const staggerMs: Millis = 15 * 60_000;
+/** For each service. The oldest failures are forgotten first. */
+const failedIdsMax = 100;
 
 export interface VerifyJob {
   readonly kind: "verify";
@@ -47,6 +55,9 @@ export interface VerifyJob {
   /** The record as it was when the job began. */
   readonly before: Verification;
 }
+
+/** `failedId` is set if the verify command has rejected that backup. */
+export type VerifyOutcome = BackupOutcome | { readonly error: string; readonly failedId: string };
 
 export function findVerification(view: ReadView, key: string): Verification {
   return findRecord(view, verificationRecords, key) ?? newVerification;
@@ -168,7 +179,7 @@ export function resetVerifications(store: Batch, wallNow: Millis): void {
 export function finishVerification(
   tx: WriteTransaction,
   { before, key }: VerifyJob,
-  outcome: BackupOutcome,
+  outcome: VerifyOutcome,
   wallNow: Millis,
 ): void {
   let record = findVerification(tx, key);
@@ -196,7 +207,20 @@ export function finishVerification(
     const nextAt = error === "" ? 0 : wallNow + backOffDelayMs(retryDelays, record.failures);
     record = { ...record, error, nextAt, failures: error === "" ? 0 : record.failures + 1 };
   }
-  putRecord(tx, verificationRecords, key, { ...record, isRunning: false });
+  const failed = "failedId" in outcome ? [outcome.failedId] : [];
+  const others = record.failedIds.filter((id) => id !== backupId && !failed.includes(id));
+  const failedIds = [...others, ...failed].slice(-failedIdsMax);
+  putRecord(tx, verificationRecords, key, { ...record, failedIds, isRunning: false });
+}
+
+/** A restored swarm starts its verifications over, but its restores must know the failed backups and their alternative. */
+export function restartVerifications(tx: WriteTransaction, wallNow: Millis): void {
+  for (const [key, record] of listRecords(tx, verificationRecords)) {
+    const idle = { isRunning: false, isCanceled: false, isRequested: false, failures: 0 };
+    const nextAt = Math.floor(wallNow) + hourMs;
+    if (record.failedIds.length === 0) removeRecord(tx, verificationRecords, key);
+    else changeRecord(tx, verificationRecords, key, { ...idle, error: "", nextAt });
+  }
 }
 
 /** A deployer can give a service the name of a removed one of another owner, and its commands see the data. */

@@ -9,6 +9,7 @@ import {
   resetBackups,
   suspendBackups,
 } from "../backups/restores/recovery.ts";
+import { restartVerifications } from "../backups/verification.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import { awaitNodeReports } from "../local-data/forgotten-copies.ts";
@@ -83,7 +84,7 @@ const fates: Readonly<Record<keyof typeof resourceKinds, Fates>> = {
   backupRepository: kept,
   restore: { snapshot: abandonRestores, kit: removeRestores, quorum: "keep" },
   backupStatus: { snapshot: suspendBackups, kit: resetBackups, quorum: "keep" },
-  backupVerification: { snapshot: "drop", kit: "drop", quorum: "keep" },
+  backupVerification: afterBackup((tx, { now }) => restartVerifications(tx, now)),
   recovery: kept,
   image: kept,
   imageTag: kept,

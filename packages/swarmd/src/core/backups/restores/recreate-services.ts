@@ -1,12 +1,19 @@
 // Creates the saved services that are missing, in the transaction that holds their volumes and queues their restores.
 
 import type {
+  BackupEntry,
   RecreateServicesRequest,
   RecreateServicesResponse,
   Service,
 } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
-import { formatFinding, readFindings, withIntent } from "@swarmkit/spec/admission";
+import {
+  adviseAcceptance,
+  formatFinding,
+  nameRisk,
+  readFindings,
+  withIntent,
+} from "@swarmkit/spec/admission";
 import {
   isRestoreActive,
   isRestoreWatched,
@@ -20,6 +27,7 @@ import {
   copyOn,
   currentOf,
   overlaps,
+  protectsData,
   sharedSite,
   toData,
 } from "@swarmkit/spec/data-model";
@@ -27,7 +35,7 @@ import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { dependenciesOf, stackOf } from "@swarmkit/spec/stack";
-import { serviceName } from "@swarmkit/spec/text";
+import { describeFailedBackup, serviceName } from "@swarmkit/spec/text";
 import { admitted } from "../../control/admission.ts";
 import type { ControlContext } from "../../control/context.ts";
 import { restoreService } from "../../control/releases.ts";
@@ -39,6 +47,7 @@ import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import { obstacle } from "../backup-plan.ts";
 import { findCheck } from "../check-job.ts";
 import { listSavedData, listUnsaved } from "../saved-data.ts";
+import { findVerification } from "../verification.ts";
 import { listAllSlots, listAllVolumes, queueRestore } from "./restore-requests.ts";
 import { rebindSpec, recreateRecords } from "./saved-objects.ts";
 import type { SavedService } from "./saved-services.ts";
@@ -202,11 +211,31 @@ export class Recreation {
   #restore({ context, data }: Member, service: Service): Refusal | undefined {
     const name = this.#request.copyName || serviceName(service);
     const backupId = data?.id ?? "";
+    const refusal = data && this.#checkVerification(data, service);
+    if (refusal !== undefined) return refusal;
     const queued = queueRestore(service, { ...this.#request, backupId }, this.#tx, context);
     this.#restoring.add(name);
     const time = data?.timeMs ? describeBackupTime(data.timeMs, context.now) : "again";
     this.#notes.push(`${name}: restoring backup ${backupId} ${time}`);
     return queued.ok ? undefined : queued;
+  }
+
+  #checkVerification(data: BackupEntry, service: Service): Refusal | undefined {
+    const { acceptedRisks = [], backupId, copyName, isStack, name, nodeId } = this.#request;
+    const target = [
+      name,
+      ...(isStack ? ["--stack"] : []),
+      ...(nodeId ? ["--node", nodeId] : []),
+      ...(copyName ? ["--as", copyName] : []),
+    ];
+    const failure = describeFailedBackup(findVerification(this.#tx, data.service), data, target);
+    if (failure === undefined) return undefined;
+    const risk = nameRisk("replace", serviceName(service), data.id);
+    const isAccepted = backupId !== "" || copyName !== "" || acceptedRisks.includes(risk);
+    if (!isAccepted && protectsData(this.#tx, service.spec))
+      return obstacle(`${formatFinding(failure)}; ${adviseAcceptance([risk])}`);
+    this.#warnings.push(formatFinding(failure));
+    return undefined;
   }
 
   #checkSharers({ data }: Member, service: Service): Refusal | undefined {

@@ -3,6 +3,7 @@
 
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { formatFinding } from "@swarmkit/spec/admission";
 import {
   describeDumpRestore,
   isRestoreActive,
@@ -14,7 +15,7 @@ import type { Data } from "@swarmkit/spec/data-model";
 import type { HostName } from "@swarmkit/spec/directories";
 import { inForce } from "@swarmkit/spec/in-force";
 import { describeRefusedStop, explainRefusedStop } from "@swarmkit/spec/problems";
-import { formatRestoreCommand } from "@swarmkit/spec/text";
+import { describeFailedBackup, formatRestoreCommand } from "@swarmkit/spec/text";
 import type { Catalog } from "../../../core/backups/catalog.ts";
 import { listWarnings } from "../../../core/backups/catalog.ts";
 import { findCheck } from "../../../core/backups/check-job.ts";
@@ -74,6 +75,7 @@ import {
   listSurviving,
   omitSurvivors,
 } from "../../../core/backups/restores/survivors.ts";
+import { findVerification } from "../../../core/backups/verification.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { forgetInnerDirectories } from "../../../core/local-data/directories.ts";
@@ -196,7 +198,7 @@ export class RestoreRun {
     await waitWhile(this.#context, (view) => describeLease(view, this.#job.restore));
     await this.#change(() => ({ savedAt: backup.timeMs }));
     const plan = unwrap(await this.#write((_, request) => planRestore(request, backup)));
-    this.#notes.push(...listWarnings(backup), ...plan.notes);
+    this.#notes.push(...listWarnings(backup), ...plan.notes, ...this.#warnOfFailure(backup));
     for (const load of plan.loads) await this.#protectProduction(load);
     await this.#reviewStorage(plan.loads);
     await this.#protectProjects(plan.loads);
@@ -230,6 +232,13 @@ export class RestoreRun {
   }
 
   /** Returns undefined only in a recovery. */
+  /** A request that names its backup has had this warning. A recovery names none. */
+  #warnOfFailure(backup: BackupEntry): readonly string[] {
+    const verification = findVerification(this.#context.store.view(), backup.service);
+    const failure = describeFailedBackup(verification, backup);
+    return failure && !this.#job.restore.backupId ? [`warning: ${formatFinding(failure)}`] : [];
+  }
+
   #findBackup(catalog: Catalog): BackupEntry | undefined {
     const { key, restore } = this.#job;
     const { backupId } = restore;

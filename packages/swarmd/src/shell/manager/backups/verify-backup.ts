@@ -12,7 +12,11 @@ import {
   unchangedError,
 } from "../../../core/backups/restores/restore-dumps.ts";
 import type { Fill, Load } from "../../../core/backups/restores/restore-types.ts";
-import { isOwnBackup, type VerifyJob } from "../../../core/backups/verification.ts";
+import {
+  isOwnBackup,
+  type VerifyJob,
+  type VerifyOutcome,
+} from "../../../core/backups/verification.ts";
 import {
   listWantedPaths,
   planVerification,
@@ -25,12 +29,21 @@ import { createJob } from "../../../core/releases/runs.ts";
 import { pause } from "../../base/pause.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { BackupLoader } from "./backup-loader.ts";
-import { commit, imagesFile, type JobContext, removeStaged, volumesOn } from "./job-context.ts";
+import {
+  commit,
+  imagesFile,
+  type JobContext,
+  removeStaged,
+  toJobError,
+  volumesOn,
+} from "./job-context.ts";
 import { verifyImages } from "./restore-images.ts";
 import { TaskCommand } from "./task-command.ts";
 
 const renewalIntervalMs: Millis = 250;
 const answerMsMax: Millis = 30_000;
+/** A higher status means that the command could not be run, or was killed. */
+const ownExitStatusMax = 125;
 
 export class VerifyRun {
   readonly #context: JobContext;
@@ -39,6 +52,7 @@ export class VerifyRun {
   readonly #loader: BackupLoader;
   #loaderId = "";
   #savedAt: Millis = 0;
+  #isRejected = false;
 
   constructor(context: JobContext, job: VerifyJob, abort: AbortController) {
     this.#context = context;
@@ -51,9 +65,16 @@ export class VerifyRun {
     });
   }
 
-  async run(): Promise<BackupOutcome> {
-    const { restic, store } = this.#context;
+  async run(): Promise<VerifyOutcome> {
     const backup = await this.#findBackup();
+    return await this.#verify(backup).catch((error: unknown) => {
+      if (!this.#isRejected || this.#context.signal.aborted) throw error;
+      return { error: toJobError(error), failedId: backup.id };
+    });
+  }
+
+  async #verify(backup: BackupEntry): Promise<BackupOutcome> {
+    const { restic, store } = this.#context;
     this.#savedAt = backup.timeMs;
     const isSwarm = this.#job.key === swarmKey;
     const slots = isSwarm ? [] : unwrap(planVerification(store.view(), this.#service, backup));
@@ -159,7 +180,13 @@ export class VerifyRun {
 
   async #check(task: Task): Promise<void> {
     const words = this.#words;
-    if (words.length > 0) await new TaskCommand(this.#context, task, words).load([], "verify");
+    if (words.length === 0) return;
+    const command = new TaskCommand(this.#context, task, words);
+    await command.load([], "verify").catch((error: unknown) => {
+      const { exitCode = 0 } = command;
+      this.#isRejected = exitCode > 0 && exitCode <= ownExitStatusMax;
+      throw error;
+    });
   }
 
   /** A container could fill the disk during its stop grace period. */
