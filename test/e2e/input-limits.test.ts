@@ -1,20 +1,32 @@
 // The built swarmctl applies its limits to the bytes that it reads, and stays within a memory limit while it does.
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const dir = makeTestDir();
-afterAll(() => dir.remove());
+// Before it reads a file for a service or a secret, swarmctl asks the swarm whether the path has been lent.
+const swarm = new LocalSwarm({ directory: dir.path, flags: ["--executor", "fake"] });
+let controlSocket: string;
+
+beforeAll(async () => {
+  ({ controlSocket } = await swarm.startManager());
+});
+
+afterAll(async () => {
+  await swarm.stopAll();
+  dir.remove();
+});
 
 const head = "services: {a: {image: box}}\nx-a:";
 
 /** Runs a shell command, in which `$0` is swarmctl and `file` has the text. Node itself needs over half of the default limit. */
 function runLimited(command: string, text: string, kibibytesMax = 1_000_000) {
   writeFileSync(join(dir.path, "file"), text);
-  const script = `ulimit -d ${kibibytesMax}; ${command}`;
+  const script = `ulimit -d ${kibibytesMax}; export SWARM_SOCKET=${controlSocket}; ${command}`;
   return run("sh", ["-c", script, swarmctlPath], { cwd: dir.path, timeoutMs: 300_000 });
 }
 
