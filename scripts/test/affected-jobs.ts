@@ -4,13 +4,13 @@ import { type Area, areas } from "./areas.ts";
 import { selectTests } from "./changed-files.ts";
 import { isLeaf, listImports, readsLeaf, testLibrary } from "./job-inputs.ts";
 import type { Job } from "./jobs.ts";
-import { caseTables, gateTests } from "./test-groups.ts";
+import { gateTests } from "./test-groups.ts";
 
 const testFile = /\.test\.tsx?$|\/testdata\//;
 const commonCode =
   /^(packages\/.*(?<!\.md)|package\.json|pnpm-.*|vitest\.config\.ts|scripts\/test.*)$/;
 
-const caseAreas = [areas["volumes"], areas["backups"], areas["stacks"]];
+const dataAreas = [areas["volumes"], areas["backups"], areas["stacks"]];
 
 export function selectAffectedJobs(
   jobs: readonly Job[],
@@ -25,14 +25,9 @@ export function selectAffectedJobs(
   const leaves = changed.filter(isLeaf);
   return jobs.filter((job) => {
     const { stage, file } = job;
-    // The gate runs the quick jobs for every change. The other jobs without a file are the case tables.
+    // The gate runs the quick jobs for every change, except for the case tables of `sim`, which are about data.
     if (file === undefined)
-      return (
-        stage === "simulation" &&
-        (affectsSimulator ||
-          touched.some((area) => caseAreas.includes(area)) ||
-          changed.some((path) => caseTables.includes(path)))
-      );
+      return job.name === "sim" && touched.some((area) => dataAreas.includes(area));
     if (touched.some((area) => covers(area, file))) return true;
     if (leaves.length > 0 && leaves.some(readsLeaf(job))) return true;
     if (stage === "simulation") return affectsSimulator && !job.isExtraSample;

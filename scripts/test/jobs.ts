@@ -32,7 +32,7 @@ export interface Job {
   readonly environment?: Readonly<Record<string, string>>;
   /** The test file, if the job runs only one. */
   readonly file?: string;
-  /** The Vitest project, if the job runs all of it or a part. */
+  /** The Vitest project, if the job runs all of it. */
   readonly project?: SharedProject;
   /** Printed after a failure. */
   readonly remedy?: string;
@@ -46,7 +46,6 @@ export function countSwarmsPerCore(jobs: readonly Job[]): number {
 const seedJobCount = 4;
 const seedsPerJob = 250;
 const volumeJobCount = 2;
-const caseJobCount = 4;
 const backupSequenceCount = 200;
 
 export function describeJob({ name, variant }: Job): string {
@@ -77,17 +76,10 @@ export function listFullJobs(codeHash: string): readonly Job[] {
   for (const [file, range] of Object.entries(fullSeedRanges))
     seeds.push({ ...toSeedsJob(file, file, range), isExtraSample: true });
   const swarms = listSwarmTests().map(toSwarmJob);
-  const simulations = [...seeds, ...listCaseJobs(), ...slowTests.map(toFileJob)];
-  return [...listQuickJobs(), ...simulations, ...swarms];
-}
-
-/** The tables share their processes, because most of them take little longer than loading the modules. */
-function listCaseJobs(): readonly Job[] {
-  return Array.from({ length: caseJobCount }, (_, index) => {
-    const shard = `${index + 1}/${caseJobCount}`;
-    const command = ["nice", "-n", "19", ...vitest("--project=cases", `--shard=${shard}`)];
-    return { name: `cases ${shard}`, project: "cases", stage: "simulation", command };
-  });
+  const quick = listQuickJobs().map((job) =>
+    job.project === "sim" ? { ...job, command: [...job.command, "--project=cases"] } : job,
+  );
+  return [...quick, ...seeds, ...slowTests.map(toFileJob), ...swarms];
 }
 
 /** The steps of a swarm test share one swarm, so the steps after a failure would only time out. */

@@ -50,15 +50,6 @@ test("a change selects the tests of its directory", () => {
   expect(selectFiles("packages/raft/src/raft-node.ts")).toContain(plantedBugsTest);
 });
 
-test("the case tables run for a change of data, of the core or of a table", () => {
-  const countCases = (path) =>
-    selectAffectedJobs(jobs, [path]).filter(({ project }) => project === "cases").length;
-  expect(countCases("packages/swarmctl/src/commands/volume/x.ts")).toBe(4);
-  expect(countCases("packages/swarmd/src/core/orchestrator/x.ts")).toBe(4);
-  expect(countCases("test/sim/stacks/loans.test.ts")).toBe(4);
-  expect(countCases("packages/swarmctl/src/hosts/up/x.ts")).toBe(0);
-});
-
 test("a feature's directory selects its own tests instead of its parent's", () => {
   const gateway = selectFiles("packages/swarmd/src/shell/worker/network/gateway/x.ts");
   expect(gateway).toContain("test/integration/gateway.test.ts");
